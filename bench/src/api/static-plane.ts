@@ -1,6 +1,6 @@
 /** A controller with a static snapshot. Rejects all changes. */
 import type { ControlPlane } from "@trunkline/controller";
-import { TrunklineError, hostName, notChecked, vmId } from "@trunkline/model";
+import { TrunklineError, hostName, noFindings, notChecked, vmId } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 
 export function staticPlane(hosts: number, vms: number): ControlPlane {
@@ -78,7 +78,8 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     failover: {
       status: () => ({ automation: "off", hosts: [], vms: [] }),
       checkedStatus: async () => ({ automation: "off", hosts: [], vms: [] }),
-      expectedVms: () => [],
+      audit: async () => noFindings,
+      missingVms: async () => [],
       lostAutostarts: () => [],
       powerProblems: () => [],
       confirmOff: refuse,

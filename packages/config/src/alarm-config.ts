@@ -20,7 +20,7 @@ export const alarmConfig = z
       .max(86_400_000)
       .default(60_000)
       .describe(
-        "Time before an alarm, or its end, is sent. Damage by migrations that Proxmox VE or vSphere starts is sent at once.",
+        "Time before an alarm, or its end, is sent. Doubled, crashed and restarted VMs, and damage by migrations that Proxmox VE or vSphere starts, are sent at once.",
       ),
     hostCpuRatio: ratio("CPU"),
     hostMemoryRatio: ratio("memory"),

@@ -437,9 +437,9 @@ export class Service implements ControlPlane {
       queue.pump();
     });
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
-    hostEvents.listen(({ host, event }) => {
-      if (event.kind === "connection-lost") failover.connectionLost(host);
-    });
+    hostEvents.listen(({ host, event }) => failover.onHostEvent(host, event));
+    vms.imagesChanged.listen(({ id, host }) => failover.disks.outdate(host, id));
+    failover.audits.worsened.listen(() => alarms.checkNow());
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
     const observedMoves = new ObservedMoves({ world, journal: store.journal, unfinished, log });

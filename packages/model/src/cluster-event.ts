@@ -108,6 +108,8 @@ type Occurrence =
       readonly vmName: string;
       readonly from: HostName;
       readonly phase: RestartPhase;
+      /** The VM was killed or has crashed, while its host kept running. Absent: no. */
+      readonly afterCrash?: true;
       readonly target: HostName | null;
       readonly why: string | null;
     }

@@ -7,6 +7,7 @@ import type { HostHold } from "./records/host.ts";
 import type { AwayVm } from "./records/maintenance.ts";
 import type { HostStandby } from "./records/standby.ts";
 import type { HostNetwork } from "./records/host-profile.ts";
+import type { VmStarter } from "./vm-starter.ts";
 
 /** The stored state of a host. It is stored as JSON before any action. */
 export interface HostRecord {
@@ -24,6 +25,7 @@ export interface HostRecord {
   readonly addresses?: HostAddresses;
   readonly witnesses?: HostWitnesses;
   readonly diskPauses?: HostDiskPauses;
+  readonly starters?: HostVmStarters;
 }
 
 /** The last boot of a host that the controller has handled. */
@@ -33,6 +35,8 @@ export interface HostBoot {
   readonly id?: string | undefined;
   /** A time at which the host ran in this boot. */
   readonly seenAt: string;
+  /** When the controller noticed this boot. Absent: the host was added in this boot. */
+  readonly bootedAt?: string;
   /** The host booted in maintenance, so its VMs with autostart start when the maintenance ends. */
   readonly isAutostartDue?: boolean;
 }
@@ -65,6 +69,12 @@ export interface DiskPause {
   readonly vmName: string;
   readonly target: string;
   readonly reason: "no-space" | "failed";
+}
+
+/** What starts VMs at the boot of this host besides their autostart flag, as the host last reported. */
+export interface HostVmStarters {
+  readonly host: HostName;
+  readonly found: readonly VmStarter[];
 }
 
 export interface NetworkLoss {

@@ -55,6 +55,7 @@ export * from "./tasks/task.ts";
 export * from "./tasks/update-task.ts";
 export * from "./host-equipment.ts";
 export * from "./host-failure.ts";
+export * from "./vm-audit.ts";
 export * from "./host-hold.ts";
 export * from "./host-lease.ts";
 export * from "./host-record.ts";

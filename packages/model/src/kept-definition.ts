@@ -59,6 +59,8 @@ export interface SecondDefinition {
   readonly host: HostName;
   readonly place: HostName;
   readonly isAutostarted: boolean;
+  /** A start of this definition would resume old memory on the VM's disks. Absent: no. */
+  readonly hasSavedMemory?: boolean;
   readonly otherDisks: readonly string[];
   readonly since: string;
 }

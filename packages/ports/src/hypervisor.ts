@@ -28,6 +28,7 @@ import type {
   Version,
   VirtualNetwork,
   VmDescription,
+  VmDisk,
   VmId,
   VmSummary,
   StorageCopy,
@@ -133,6 +134,11 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    * external snapshot, after which a VM writes to another image. Busy VMs can be missing.
    */
   activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>>;
+  /**
+   * Returns the disks that these VMs have open, without asking QEMU or the storage. VMs that are off, absent or busy are
+   * missing.
+   */
+  openDisks(vms: readonly VmId[], signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly VmDisk[]>>;
   /** Creates an empty image, sparse except in a volume group. Fails if the file exists. */
   createVolume(volume: NewVolume, signal: AbortSignal): Promise<void>;
   /** Deletes a volume. Does nothing if it does not exist. The caller must ensure that the volume is not in use. */

@@ -101,6 +101,8 @@ export const limits = {
    */
   startsPerHost: 2,
   startHosts: 2,
+  /** Attempts to start a crashed VM on its own host. */
+  startsAfterCrash: 3,
   startPausesMs: [10_000, 30_000, 120_000],
   /** A start that fails after this time is slow. A repeated request waits at most as long in libvirt (QEMU_JOB_WAIT_TIME). */
   slowStartMs: 30_000,

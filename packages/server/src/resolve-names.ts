@@ -16,12 +16,18 @@ interface Request {
 /**
  * Unknown host names stay unchanged, because the operation reports them.
  * @param path of the operation, such as `/api/v1/hosts/:name`.
+ * @param missing VMs that their hosts have lost. They count only if no host has a VM of this name.
  * @throws host.unknown for an ambiguous name, vm.unknown, vm.ambiguous
  */
-export function resolveNames(path: string, request: Request, snapshot: () => Pick<Snapshot, "hosts" | "vms">): Request {
+export function resolveNames(
+  path: string,
+  request: Request,
+  snapshot: () => Pick<Snapshot, "hosts" | "vms">,
+  missing: readonly VmObservation[] = [],
+): Request {
   const meant = (typed: unknown): unknown =>
     typeof typed === "string" ? (hostNamed(snapshot().hosts, typed)?.name ?? typed) : typed;
-  const vm = (typed: unknown): unknown => (typeof typed === "string" ? idOf(typed, snapshot().vms) : typed);
+  const vm = (typed: unknown): unknown => (typeof typed === "string" ? idOf(typed, snapshot().vms, missing) : typed);
   const inside = (value: unknown, fields: Readonly<Record<string, (value: unknown) => unknown>>): unknown => {
     if (typeof value !== "object" || value === null) return value;
     const found = Object.entries(fields).filter(([key]) => Object.hasOwn(value, key));
@@ -47,9 +53,10 @@ export function resolveNames(path: string, request: Request, snapshot: () => Pic
 const uuid = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Accepts unknown UUIDs, because the definition of the VM may be stored. */
-function idOf(typed: string, vms: readonly VmObservation[]): VmId {
+function idOf(typed: string, vms: readonly VmObservation[], missing: readonly VmObservation[]): VmId {
   if (uuid.test(typed)) return vmId(typed);
-  const found = new Map(vmsNamed(vms, typed).map((vm) => [vm.id, vm]));
+  const present = vmsNamed(vms, typed);
+  const found = new Map((present.length > 0 ? present : vmsNamed(missing, typed)).map((vm) => [vm.id, vm]));
   const [first] = found.keys();
   if (first === undefined) throw new TrunklineError("vm.unknown", `no host has a VM "${typed}"`);
   if (found.size === 1) return first;

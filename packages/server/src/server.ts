@@ -257,7 +257,8 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
   });
 
   const snapshot = (): Snapshot => options.plane.cluster.snapshot();
-  const routing = { bodyBytes: limits.bodyBytes, stateOf, snapshot, sockets };
+  const missingVms = async (): Promise<readonly VmObservation[]> => await options.plane.failover.missingVms();
+  const routing = { bodyBytes: limits.bodyBytes, stateOf, snapshot, missingVms, sockets };
   for (const id of operationIds) addRoute(app, id, handlers[id], { ...routing, clock });
   await app.ready();
   return app;
@@ -290,6 +291,7 @@ interface RouteContext {
   readonly clock: Clock;
   readonly stateOf: (request: FastifyRequest) => RequestState;
   readonly snapshot: () => Snapshot;
+  readonly missingVms: () => Promise<readonly VmObservation[]>;
   readonly sockets: Sockets;
 }
 
@@ -297,7 +299,7 @@ function addRoute(
   app: FastifyInstance,
   id: OperationId,
   handler: LooseHandler,
-  { bodyBytes, clock, stateOf, snapshot, sockets }: RouteContext,
+  { bodyBytes, clock, stateOf, snapshot, missingVms, sockets }: RouteContext,
 ): void {
   const operation: Operation = operations[id];
   app.route({
@@ -317,7 +319,8 @@ function addRoute(
       // Answer HEAD requests without opening the event stream, which would not end.
       if (operation.format === "events" && request.method === "HEAD")
         return await reply.type("text/event-stream").send();
-      const resolved = resolveNames(operation.path, request, snapshot);
+      const missing = id === "vms.power" || id === "vms.start-plan" ? await missingVms() : [];
+      const resolved = resolveNames(operation.path, request, snapshot, missing);
       // The audit log needs the resolved names, because names can be reused.
       request.params = resolved.params;
       const answer = await handler({

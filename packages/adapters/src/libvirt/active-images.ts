@@ -8,13 +8,15 @@ import {
   find,
   findAll,
   numberParam,
+  parseDomain,
   parseXml,
   statsFlags,
   statsGroups,
 } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
-import type { VmId } from "@trunkline/model";
+import type { VmDisk, VmId } from "@trunkline/model";
+import { diskOf } from "./describe-disks.ts";
 import { eachOf } from "./each-of.ts";
 import { xmlOf } from "./images-in-use.ts";
 import { mayBeArriving } from "./vm-descriptions.ts";
@@ -34,6 +36,22 @@ export async function activeImages(
     const xml = await xmlOf(connection, dom.uuid, 0, signal).catch(() => undefined);
     signal.throwIfAborted();
     return xml === undefined ? [] : [[vmId(dom.uuid), imagesIn(xml)] as const];
+  });
+  return new Map(found);
+}
+
+export async function openDisks(
+  connection: Connection,
+  vms: readonly VmId[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<VmId, readonly VmDisk[]>> {
+  const found = await eachOf(vms, async (vm) => {
+    const xml = await xmlOf(connection, vm, 0, signal).catch(() => undefined);
+    signal.throwIfAborted();
+    const document = xml === undefined ? undefined : parseXml(xml);
+    // Only the XML of an active VM has an ID.
+    if (document === undefined || attribute(document, "id") === undefined) return [];
+    return [[vm, parseDomain(document).disks.map(diskOf)] as const];
   });
   return new Map(found);
 }

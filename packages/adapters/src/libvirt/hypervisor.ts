@@ -32,6 +32,7 @@ import type {
   VirtualNetwork,
   VmCheckpoint,
   VmDescription,
+  VmDisk,
   VmId,
   VmSummary,
 } from "@trunkline/model";
@@ -104,7 +105,7 @@ import type { Ask } from "./monitor.ts";
 import { networksOf } from "./networks.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
-import { activeImages } from "./active-images.ts";
+import { activeImages, openDisks } from "./active-images.ts";
 import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
@@ -439,6 +440,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       signal,
       async (connection) => await activeImages(connection, signal),
     );
+  }
+
+  async openDisks(vms: readonly VmId[], signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly VmDisk[]>> {
+    return await this.#on("list the open disks of its VMs", signal, async (line) => await openDisks(line, vms, signal));
   }
 
   async storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]> {

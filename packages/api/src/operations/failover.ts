@@ -68,7 +68,7 @@ export const failoverOperations = operationsOf({
     role: "operator",
     acts: "once-by-key",
     summary:
-      "Cancels the restart of a VM. The VM does not start on other hosts or when the failed host returns. Its autostart setting is unchanged.",
+      "Cancels the restart of a VM. The VM does not start on other hosts or when the failed host returns. Also ends its alarms about a stop, a crash or an ended second copy. Its autostart setting is unchanged.",
     params: vmParams,
     answers: { 200: failoverStatusSchema },
     errors: ["vm.unknown", "vm.ambiguous", "vm.busy", "vm.running", "service.unavailable"],

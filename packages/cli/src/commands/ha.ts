@@ -40,7 +40,9 @@ export function addHaCommands(program: Command): void {
     });
   ha.command("cancel")
     .argument("<vm>", "name or UUID")
-    .description("do not restart a VM, neither on another host nor when its host returns; autostart does not change")
+    .description(
+      "do not restart a VM, and end its alarms about a stop, a crash or a second copy; autostart does not change",
+    )
     .action(async (vm: string, _: unknown, command: Command) => {
       await cancel(vm, command.optsWithGlobals<GlobalOptions>());
     });
@@ -98,5 +100,8 @@ async function cancel(vm: string, options: GlobalOptions): Promise<void> {
     );
   });
   if (options.json === true) printJson({ vm, cancelled: true });
-  else printText(`${vm} will not be restarted, neither on another host nor when its host returns, except by autostart`);
+  else
+    printText(
+      `no restart of ${vm} is pending, and its alarms about a stop, a crash or a second copy have ended; autostart has not changed`,
+    );
 }

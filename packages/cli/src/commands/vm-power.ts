@@ -56,7 +56,8 @@ export function addVmPowerCommands(vm: Command): void {
 async function start(wanted: string, { on, dryRun, ...options }: StartOptions): Promise<void> {
   const host = on === undefined ? {} : { host: hostName(on) };
   await withClient(options, { acts: dryRun !== true }, async (opened) => {
-    const params = { id: await idOf(opened, wanted) };
+    // The controller also knows the VMs that a host has lost.
+    const params = { id: (await findId(opened, wanted)) ?? wanted };
     if (dryRun === true) {
       const plan = await opened.client.call(
         "vms.start-plan",
@@ -97,12 +98,17 @@ async function autostart(wanted: string, state: string, options: GlobalOptions):
 }
 
 async function idOf(opened: Access, wanted: string): Promise<VmId> {
+  const id = await findId(opened, wanted);
+  if (id === undefined) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
+  return id;
+}
+
+async function findId(opened: Access, wanted: string): Promise<VmId | undefined> {
   const { vms } = await freshSnapshot(opened);
   const ids = [...new Set(vmsNamed(vms, wanted).map(({ id }) => id))];
   const [id] = ids;
   if (ids.length > 1)
     throw new TrunklineError("vm.ambiguous", `${ids.length} VMs match "${wanted}": ${ids.join(", ")}`);
-  if (id === undefined) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
   return id;
 }
 

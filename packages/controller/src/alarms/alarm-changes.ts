@@ -55,9 +55,18 @@ export function notificationFor(
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
 
-/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. The alarm of a restart ends as soon as its host returns. */
+/** Two writers destroy data with every second. The alarm of a restart ends as soon as its host returns. */
+const urgentKinds: ReadonlySet<Alarm["kind"]> = new Set([
+  "vm-runs-twice",
+  "disk-two-writers",
+  "vm-ran-twice",
+  "vm-crashed",
+  "vm-restarted",
+]);
+
+/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. */
 const isUrgent = ({ kind, move }: Alarm): boolean =>
-  kind === "vm-restarted" || ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
+  urgentKinds.has(kind) || ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
 
 export function recordAfterSending(
   record: AlarmRecord,

@@ -71,7 +71,7 @@ export class AlarmList {
       updates,
       restarts: failover.vms,
       failover,
-      expectedVms: plane.failover.expectedVms(),
+      audit: await plane.failover.audit(signal),
       lostAutostarts: plane.failover.lostAutostarts(),
       secondDefinitions: plane.vms.secondDefinitions(),
       cutOff: plane.hosts.cutOff(),

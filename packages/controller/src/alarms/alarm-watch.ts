@@ -34,13 +34,26 @@ export class AlarmWatch {
   #unwritten: readonly AlarmRecord[] | undefined;
   /** Time of the first failure of each channel whose last notification failed. */
   readonly #failingSince = new Map<string, string>();
+  #isStarted = false;
+  #isDue = false;
 
   constructor(options: AlarmWatchOptions) {
     this.#options = options;
   }
 
   start({ intervalMs }: AlarmSending): void {
+    this.#isStarted = true;
     void this.#run(intervalMs);
+  }
+
+  /** Checks without waiting for the interval. Calls during a waiting check add nothing. */
+  checkNow(): void {
+    if (!this.#isStarted || this.#isDue || this.#abortController.signal.aborted) return;
+    this.#isDue = true;
+    this.#oneByOne(async () => {
+      this.#isDue = false;
+      await this.observe();
+    }).catch((error: unknown) => this.#warn(error));
   }
 
   async stop(): Promise<void> {
@@ -98,13 +111,17 @@ export class AlarmWatch {
   }
 
   async #run(intervalMs: number): Promise<void> {
-    const { clock, log } = this.#options;
+    const { clock } = this.#options;
     const { signal } = this.#abortController;
     const poll = async (): Promise<void> => await this.#oneByOne(async () => await this.observe());
-    const onError = (error: unknown): void => log.warn(`could not check for alarms: ${messageOf(error)}`);
+    const onError = (error: unknown): void => this.#warn(error);
     const pauseMs = (): number =>
       Math.min(intervalMs, this.#options.hasManagers?.() === true ? managedIntervalMs : Infinity);
     await repeat(poll, { clock, signal, pauseMs, isLater: true, onError });
+  }
+
+  #warn(error: unknown): void {
+    this.#options.log.warn(`could not check for alarms: ${messageOf(error)}`);
   }
 
   async observe(): Promise<void> {

@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, listText } from "@trunkline/model";
+import { commandLine, listText, noFindings } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
@@ -19,6 +19,7 @@ import type {
   StoragePool,
   UpdateRun,
   Verdict,
+  VmAudit,
   VmId,
   VmRestart,
 } from "@trunkline/model";
@@ -27,6 +28,9 @@ import { hasCutOff } from "../moves/cut-off-vms.ts";
 import type { UnmatchedNames } from "../plane/control-plane.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { repeatsCutOff } from "../managers/network-alarms.ts";
+import { auditAlarms } from "./audit-alarms.ts";
+import { critical, warning } from "./untitled.ts";
+import type { Untitled } from "./untitled.ts";
 
 const limits = {
   /** Number of load samples for the average: five minutes. */
@@ -54,7 +58,7 @@ export interface AlarmSources {
   readonly updates: UpdateRun | undefined;
   readonly restarts: readonly VmRestart[];
   readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict" | "unprotected">;
-  readonly expectedVms?: readonly LastSeenVm[];
+  readonly audit?: VmAudit;
   readonly lostAutostarts?: readonly LastSeenVm[];
   readonly secondDefinitions: readonly SecondDefinition[];
   readonly cutOff?: readonly CutOffHost[];
@@ -88,13 +92,16 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   const { snapshot, evacuations, standbys, restarts, rules, findings, gaps } = sources;
   // Power controls are not read while failover is off, so a stored problem would never end.
   const powerProblems = sources.failover?.automation === "off" ? [] : sources.powerProblems;
+  const late = restarts.flatMap((restart) => notRestarted(restart, snapshot));
+  const ofAudit = { at: snapshot.takenAt, restarts, notRestarted: new Set(late.map(({ vm }) => vm)) };
   const found: readonly Untitled[] = [
+    ...auditAlarms(sources.audit ?? noFindings, ofAudit),
     ...failedStore(sources.storeProblem),
     ...movedVms(sources),
     ...movedDisks(sources),
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
-    ...restarts.flatMap((restart) => notRestarted(restart, snapshot)),
+    ...late,
     ...restarts.flatMap(restartedElsewhere),
     ...(sources.lostAutostarts ?? []).map(lostAutostart),
     ...sources.secondDefinitions.map((second) => definedTwice(second, snapshot)),
@@ -178,12 +185,6 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
     ...(failover.automation === "automatic" ? ofVerdict(protection, failover.verdict) : []),
   ];
 }
-
-/** `of` identifies the subject of the alarm and becomes part of its ID. */
-type Untitled = Omit<Alarm, "id"> & { readonly of: string };
-
-const warning = <K extends Alarm["kind"]>(kind: K, of: string) => ({ kind, severity: "warning", of }) as const;
-const critical = <K extends Alarm["kind"]>(kind: K, of: string) => ({ kind, severity: "critical", of }) as const;
 
 const vmsText = (count: number): string => (count === 1 ? "1 VM" : `${count} VMs`);
 
@@ -283,21 +284,25 @@ function silentHosts({
   snapshot: { hosts, vms },
   standbys,
   updates,
-  expectedVms = [],
+  audit = noFindings,
 }: AlarmSources): readonly Untitled[] {
   const phases = new Map(standbys.map(({ host, phase }) => [host, phase]));
   return hosts.flatMap(({ name, reach }): readonly Untitled[] => {
     if (reach.kind !== "unreachable" || isOffByOrder(name, { standby: phases.get(name), updates })) return [];
     // The snapshot lacks the VMs of a host that failed before this controller started.
-    const expected = expectedVms.filter(({ host }) => host === name);
-    const running = new Set(
-      [...vms, ...expected].flatMap(({ id, host, power }) => (host === name && power === "running" ? [id] : [])),
-    ).size;
-    const affected = expected.length === 0 ? "" : `; affected VMs: ${listText(expected.map((vm) => vm.name))}`;
-    const about = { why: `${reach.why}${affected}`, since: reach.since, host: name };
+    const down = audit.down.filter(({ host, cause }) => host === name && cause === "silent");
+    const ranThere = vms.filter(({ host, power }) => host === name && power === "running");
+    const affected = new Map([
+      ...ranThere.map((vm) => [vm.id, vm.name] as const),
+      ...down.map((vm) => [vm.vm, vm.name] as const),
+    ]);
+    const running = affected.size;
+    const list = down.length === 0 ? "" : `; affected VMs: ${listText(down.map((vm) => vm.name))}`;
+    const about = { why: `${reach.why}${list}`, since: reach.since, host: name };
     if (running === 0) return [{ ...warning("host-silent", name), title: `${name} does not answer`, ...about }];
-    const title = `${name} does not answer; ${vmsText(running)} ran on the host at its last answer`;
-    return [{ ...critical("host-silent", name), title, ...about }];
+    const hasStopped = vms.some(({ id, host, power }) => host === name && power === "shutoff" && affected.has(id));
+    const title = `${name} does not answer; ${vmsText(running)} ran on the host at its last answer${hasStopped ? " or shortly before" : ""}`;
+    return [{ ...critical("host-silent", name), title, ...about, vms: [...affected.values()] }];
   });
 }
 
@@ -405,7 +410,9 @@ function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untit
   const isMissing = phase === "given-up" && tries.length === 0;
   const title = isMissing
     ? `${name} no longer runs on ${from}`
-    : `${name} has not restarted since ${from} ${restart.afterBoot === true ? "booted" : "failed"}`;
+    : restart.afterCrash === true
+      ? `${name} has not restarted since it crashed on ${from}`
+      : `${name} has not restarted since ${from} ${restart.afterBoot === true ? "booted" : "failed"}`;
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", since, vm, host: from }];
 }
 
@@ -423,7 +430,7 @@ const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({
 });
 
 function definedTwice(
-  { vm, name, host, place, isAutostarted, otherDisks, since }: SecondDefinition,
+  { vm, name, host, place, isAutostarted, hasSavedMemory = false, otherDisks, since }: SecondDefinition,
   { vms }: Snapshot,
 ): Untitled {
   const isTransient = vms.some((copy) => copy.id === vm && copy.host === place && !copy.persistent);
@@ -434,11 +441,13 @@ function definedTwice(
   const virsh = (...words: readonly string[]): string => commandLine(["virsh", ...words]);
   const next = isAutostarted
     ? `${host} would start ${name} at boot, so that the VM would run twice. Prevent this on ${host}: ${virsh("autostart", "--disable", name)}`
-    : isTransient
-      ? `${host} has the only stored definition, as after a migration without --persistent. Keep it until you have defined the VM on ${place}`
-      : `compare the definitions before you remove one: ${virsh("dumpxml", "--inactive", name)}`;
+    : hasSavedMemory
+      ? `${host} has saved memory of ${name}. A start there, also by libvirt-guests at boot, would resume it on disks that have changed since. Do not start the VM there before that memory is discarded`
+      : isTransient
+        ? `${host} has the only stored definition, as after a migration without --persistent. Keep it until you have defined the VM on ${place}`
+        : `compare the definitions before you remove one: ${virsh("dumpxml", "--inactive", name)}`;
   return {
-    ...(isAutostarted ? critical : warning)("vm-defined-twice", `${vm} ${host}`),
+    ...(isAutostarted || hasSavedMemory ? critical : warning)("vm-defined-twice", `${vm} ${host}`),
     title: `${name} belongs to ${place}, but ${host} also has a definition of the VM`,
     why: [...disks, next].join("; "),
     since,

@@ -24,10 +24,12 @@ export async function backupOf(
     lacks: [
       ...(typeof variables === "string" ? [variables] : []),
       ...(stored.hasTpmState === true ? [`the VM's TPM state is only on ${host}`] : []),
-      ...(stored.hasSavedMemory === true ? [`the VM's saved memory is only on ${host}`] : []),
+      ...(stored.hasSavedMemory === true ? [savedMemoryText(host)] : []),
     ],
   };
 }
+
+export const savedMemoryText = (host: HostName): string => `the VM's saved memory is only on ${host}`;
 
 async function readVariables(
   world: BackupWorld,

@@ -26,6 +26,7 @@ import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
 import { imagesOfRun } from "./images-of-run.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
+import { Signal } from "../concurrency/signal.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
 
 const limits = {
@@ -54,6 +55,8 @@ export class DefinitionBackup {
   readonly #lostWith: (vm: VmId) => HostName | undefined;
   readonly #bringAutostart: () => Promise<readonly VmId[]>;
   readonly second: SecondDefinitions;
+  /** Emitted when a running VM is found to use other images. */
+  readonly imagesChanged = new Signal<Pick<VmObservation, "id" | "host">>();
   /** VMs whose last query failed. The next round reads them last. */
   readonly #silent = new Set<VmId>();
   /** VMs whose definition this process has read. Earlier changes may have been missed. */
@@ -150,6 +153,8 @@ export class DefinitionBackup {
         return;
       case "stopped":
         if (event.byMigration) this.#departed.set(event.vm, host);
+        // Saved memory ties the VM to its host.
+        if (event.reason === "saved") this.#readAgain(event.vm);
         return;
       case "resumed":
         // libvirt sends no event for an internal snapshot, but pauses the VM for it.
@@ -231,7 +236,10 @@ export class DefinitionBackup {
     for (const vm of this.#disks.keys()) if (!present.has(vm)) this.#disks.delete(vm);
     const gone = [...entries.values()].filter(
       ({ vm, host, readAt }) =>
-        up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionRetentionMs),
+        up.has(host) &&
+        !present.has(vm) &&
+        !isWithin(readAt, now, limits.definitionRetentionMs) &&
+        this.#lostWith(vm) === undefined,
     );
     if (gone.length > 0) await this.#store.remove(gone.map(({ vm }) => vm));
     for (const { vm } of gone) {
@@ -277,6 +285,7 @@ export class DefinitionBackup {
           continue;
         }
         this.#isChanged(id, host);
+        this.imagesChanged.emit({ id, host });
         await this.#record(id, host, "the VM uses other disk images, for example because of a snapshot");
       }
     };

@@ -100,7 +100,8 @@ export class SecondDefinitions {
     if (stored === undefined) return undefined;
     const otherDisks = await disksOnlyOn(this.#world, { vm: id, place, host }, bound()).catch(() => []);
     const since = before?.definition.since ?? clock.timestamp();
-    const definition = { vm: id, name, host, place, isAutostarted: stored.isAutostarted, otherDisks, since };
+    const { isAutostarted, hasSavedMemory = false } = stored;
+    const definition = { vm: id, name, host, place, isAutostarted, hasSavedMemory, otherDisks, since };
     return { definition, sinceMs: before?.sinceMs ?? clock.nowMs(), readMs: clock.nowMs() };
   }
 }

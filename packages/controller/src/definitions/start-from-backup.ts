@@ -1,6 +1,7 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
 import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
@@ -65,7 +66,14 @@ export async function whyNotOnTarget(
   target: HostName,
   signal: AbortSignal,
 ): Promise<string | null> {
-  return whyNotItsDisks(kept, await proveBackedUpDisks({ world, definitions }, kept, target, signal), target);
+  const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
+  const [proofs, old] = await Promise.all([
+    proveBackedUpDisks({ world, definitions }, kept, target, signal),
+    target === kept.host ? undefined : world.hypervisor(target).storedDefinition(kept.vm, bounded),
+  ]);
+  // libvirt keeps saved memory when a definition is replaced, and every start resumes it.
+  if (old?.hasSavedMemory === true) return `${target} would resume saved memory of the VM that is older than its disks`;
+  return whyNotItsDisks(kept, proofs, target);
 }
 
 /**

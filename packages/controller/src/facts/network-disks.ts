@@ -13,7 +13,7 @@ export const isInCephPool = (image: NetworkBacking, pool: NetworkBacking | undef
   image.name.startsWith(`${pool.name}/`) &&
   image.hosts.some(({ name }) => pool.hosts.some((monitor) => monitor.name === name));
 
-const isOwnAddress = (name: string): boolean => /^(?:127\.|\[?::1\]?(?::\d+)?$|localhost|\/|$)/.test(name);
+export const isOwnAddress = (name: string): boolean => /^(?:127\.|\[?::1\]?(?::\d+)?$|localhost|\/|$)/.test(name);
 
 const ownServer: ImagePlace = {
   kind: "unseen",

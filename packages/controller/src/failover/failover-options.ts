@@ -40,6 +40,8 @@ export interface FailoverOptions {
   /** True if the VM's definition has changed since it was stored. */
   readonly hasUnreadChange: (vm: VmObservation) => boolean;
   readonly wakeFor: WakeFor;
+  /** False for a single command, which does not watch the cluster. */
+  readonly outlivesProcess: boolean;
   /** True if other controllers can take over from this one. */
   readonly hasSharedStore: boolean;
   /** True if the controller put the host to sleep, or is suspending or waking it. */

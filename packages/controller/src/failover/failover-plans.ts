@@ -21,7 +21,10 @@ import { isOwnVm } from "../hosts/own-vm.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
-import { observationOf, ran } from "./last-seen.ts";
+import type { StartGuard } from "./audit/start-guard.ts";
+import type { HostStarters } from "./host-starters.ts";
+import { observationOf } from "./last-seen.ts";
+import { lostWithHost, ran } from "./stops.ts";
 import { RestartChecks, checkedByPlacement } from "./restart-checks.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { whyHeld } from "./start-elsewhere.ts";
@@ -46,6 +49,8 @@ const limits = {
 
 export interface FailoverPlansOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
+  readonly guard: StartGuard;
+  readonly starters: HostStarters;
   readonly isBootVerified: (host: HostName) => boolean;
   readonly tryFencing: (host: HostName, signal: AbortSignal) => Promise<void>;
 }
@@ -76,12 +81,15 @@ export class FailoverPlans {
 
   /** Repeats all checks. If the host does not answer, uses the stored definitions of its VMs. */
   async of(host: HostName, signal: AbortSignal): Promise<FailoverPlan> {
+    const { snapshot, starters } = this.#options;
+    if (snapshot().hosts.some(({ name, reach }) => name === host && reach.kind === "up"))
+      await starters.read(host, signal);
     this.#answers.delete(host);
     return await this.#plan(host, this.#newPass(await this.#versions()), signal);
   }
 
   dryRun(): FailoverDryRun {
-    const { config, snapshot, world } = this.#options;
+    const { config, snapshot, world, starters } = this.#options;
     if (config.automation !== "automatic") return { unprotected: [], doubt: null };
     const own = snapshot().vms.filter(
       (vm) => ran(vm) && !vm.isLastSeen && otherManager(vm, world.inventory) === undefined,
@@ -103,8 +111,10 @@ export class FailoverPlans {
       };
     const unread = own.filter(this.#options.hasUnreadChange).map(({ name }) => name);
     if (unread.length > 0) return { unprotected, doubt: `a change of ${listText(unread)} has not been read yet` };
-    const isCurrent = this.#planned?.state === this.#state() && !this.#isUnsettled();
-    return { unprotected, doubt: isCurrent ? null : "the restart plans are being checked after a change" };
+    if (this.#planned?.state !== this.#state() || this.#isUnsettled())
+      return { unprotected, doubt: "the restart plans are being checked after a change" };
+    const hosts = [...new Set(own.map(({ host }) => host))];
+    return { unprotected, doubt: starters.doubt(hosts), caveat: starters.caveat(hosts) };
   }
 
   async watch(signal: AbortSignal): Promise<void> {
@@ -187,6 +197,7 @@ export class FailoverPlans {
         holds?.length,
         standby?.canWake,
         intents.failures.get(name)?.phase,
+        intents.starters.get(name)?.found,
       ]),
       vms.map(({ id, host, power, memoryMiB }) => {
         const known = seen.get(id);
@@ -219,8 +230,12 @@ export class FailoverPlans {
     const { snapshot, seen, world, moves, config, tryFencing } = this.#options;
     const current = snapshot();
     const listed = current.vms.filter((vm) => vm.host === host);
-    // If the host failed before this controller started, the snapshot lacks its VMs.
-    const stored = listed.length > 0 ? [] : seen.ranOn(host).map((vm) => observationOf(vm, current.takenAt));
+    // The snapshot lacks the VMs of a host that failed before this controller started, and shows others as stopped.
+    const isSilent = current.hosts.some(({ name, reach }) => name === host && reach.kind !== "up");
+    const lost = isSilent
+      ? lostWithHost(seen.on(host)).filter(({ id }) => !listed.some((vm) => vm.id === id && ran(vm)))
+      : [];
+    const stored = lost.map((vm): VmObservation => ({ ...observationOf(vm, current.takenAt), power: "running" }));
     const vms = [...listed, ...stored].filter(ran);
     const isUp = vms.some(({ isLastSeen }) => !isLastSeen);
     if (isUp && config.automation === "automatic") await tryFencing(host, signal);
@@ -236,7 +251,10 @@ export class FailoverPlans {
       `${vm} ${target} ${pass.versions.get(vm)} ${held.get(vm)} ${seen.get(vm)?.host}`;
     const input: FailoverInput = {
       host,
-      snapshot: { ...current, vms: [...current.vms, ...stored] },
+      snapshot: {
+        ...current,
+        vms: [...current.vms.filter((vm) => vm.host !== host || !lost.some(({ id }) => id === vm.id)), ...stored],
+      },
       arrivals: moves.unfinished.all(),
       ranks: ranksOf(
         vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
@@ -260,7 +278,7 @@ export class FailoverPlans {
       }
     }
     const placed = planFailover(input);
-    const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held) };
+    const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held, this.#options.starters.caveat([host])) };
     if (isUp) this.#plans.set(host, plan);
     return plan;
   }
@@ -296,7 +314,11 @@ export class FailoverPlans {
   }
 
   /** Sorts the restarts by start order, and adds what each VM would wait for. */
-  #inOrder(restarts: readonly PlannedRestart[], reasons: ReadonlyMap<VmId, string | null>): readonly PlannedRestart[] {
+  #inOrder(
+    restarts: readonly PlannedRestart[],
+    reasons: ReadonlyMap<VmId, string | null>,
+    caveat: string | null,
+  ): readonly PlannedRestart[] {
     const { config } = this.#options;
     const ordered = restartOrder(restarts, config);
     const needs = needsOf(ordered, config.startAfter);
@@ -305,7 +327,11 @@ export class FailoverPlans {
       return {
         ...restart,
         held,
-        warnings: [...restart.warnings, ...(held === null ? [] : [`the VM would not restart automatically: ${held}`])],
+        warnings: [
+          ...restart.warnings,
+          ...(held === null ? [] : [`the VM would not restart automatically: ${held}`]),
+          ...(caveat === null ? [] : [caveat]),
+        ],
         startsAfter: (needs.get(restart) ?? []).map(({ name }) => name),
         isMonitored: isNamed(restart.name, config.monitoredVms),
       };

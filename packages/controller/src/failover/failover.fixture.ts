@@ -30,7 +30,7 @@ interface Stage {
   readonly cephCluster?: string;
   readonly hostOf?: (number: number) => Partial<HostSpec>;
   readonly storeProblem?: ServiceOptions["storeProblem"];
-  readonly automation?: "manual" | "automatic";
+  readonly automation?: FailoverConfig["automation"];
   readonly worldOf?: (world: World, clock: VirtualClock) => World;
   readonly prepare?: (cluster: SimulatedCluster) => void;
 }

@@ -1,17 +1,18 @@
 /**
- * Restarts VMs of failed hosts on other hosts, each exactly once. Every step is stored, so that a restarted controller
- * can continue.
+ * Watches that every VM which should run runs exactly once, and restarts VMs that have crashed or whose host has failed.
+ * Every step is stored, so that a restarted controller can continue.
  */
 import { setMaxListeners } from "node:events";
 import { failoverReserve, isProvenOff, planVerdict, protectionVerdict, whyConfirmed } from "@trunkline/scheduler";
 import type { ReserveChange } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import { isNamed, messageOf } from "@trunkline/model";
 import type {
   FailoverAutomation,
   FailoverPlan,
   FailoverReserve,
   FailoverStatus,
   HostName,
+  HostObservation,
   LastSeenVm,
   LeaseSetup,
   MoveReport,
@@ -19,10 +20,17 @@ import type {
   PlannedMove,
   Rule,
   Verdict,
+  VmAudit,
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { ran, shouldRun } from "./last-seen.ts";
+import { AuditWatch } from "./audit/audit-watch.ts";
+import { OpenDisks } from "./audit/open-disks.ts";
+import { StartGuard } from "./audit/start-guard.ts";
+import { restartCrashedVms } from "./crashed-vms.ts";
+import { HostStarters } from "./host-starters.ts";
+import { observationOf } from "./last-seen.ts";
+import { ran } from "./stops.ts";
 import { ranksOf } from "./restart-order.ts";
 import type { FailoverPlane, LeaseChange } from "../plane/control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
@@ -36,6 +44,7 @@ import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat, refuseManaged } from "@trunkline/ports";
+import type { HypervisorEvent } from "@trunkline/ports";
 import { FailoverPlans } from "./failover-plans.ts";
 import { HostBoots } from "./host-boots.ts";
 
@@ -52,7 +61,11 @@ export class Failover implements FailoverPlane {
   readonly #plans: FailoverPlans;
   readonly #guests: GuestMonitor;
   readonly #setups: LeaseSetups;
+  readonly #starters: HostStarters;
   readonly autostarts: Autostarts;
+  readonly disks: OpenDisks;
+  readonly guard: StartGuard;
+  readonly audits: AuditWatch;
   readonly #abortController = new AbortController();
   #isLoaded = false;
   #watching: Promise<void> | undefined;
@@ -64,11 +77,19 @@ export class Failover implements FailoverPlane {
     this.#seen = seen;
     this.#boots = new HostBoots({ ...options, seen, restarts: () => this.#vms });
     const isBootVerified = (host: HostName): boolean => this.#boots.isVerified(host);
+    const isOff = (host: HostName): boolean => this.isOff(host);
+    const disks = new OpenDisks(options.world);
+    const guard = new StartGuard({ ...options, seen, disks, isOff });
+    const starters = new HostStarters(options);
+    [this.disks, this.guard, this.#starters] = [disks, guard, starters];
+    this.audits = new AuditWatch({ ...options, seen, disks });
     this.#vms = new VmRestarts({
       ...options,
       seen,
+      guard,
+      starters,
       isBootVerified,
-      isOff: (host) => this.isOff(host),
+      isOff,
       isOffNow: async (host, signal) => await this.#hosts.isOffNow(host, signal),
     });
     this.#hosts = new HostFailures({ ...options, seen, restarts: this.#vms });
@@ -85,6 +106,8 @@ export class Failover implements FailoverPlane {
     this.#plans = new FailoverPlans({
       ...options,
       seen,
+      guard,
+      starters,
       isBootVerified,
       tryFencing: async (host, signal) => await this.#hosts.tryFencing(host, signal),
     });
@@ -126,6 +149,7 @@ export class Failover implements FailoverPlane {
         snapshot,
         protection,
         restarts,
+        audit: this.audits.current(),
         storeProblem: storeProblem(),
         ...dryRun,
       }),
@@ -196,8 +220,30 @@ export class Failover implements FailoverPlane {
     return this.#hosts.powerProblems();
   }
 
-  expectedVms(): readonly LastSeenVm[] {
-    return this.automation === "off" ? [] : this.#seen.all().filter(shouldRun);
+  async audit(signal: AbortSignal): Promise<VmAudit> {
+    return this.#options.outlivesProcess ? this.audits.current() : await this.audits.check(signal);
+  }
+
+  /** Returns the VMs that their hosts have lost, as they were last observed. */
+  async missingVms(): Promise<readonly VmObservation[]> {
+    await this.#seen.load();
+    const at = this.#options.world.clock.timestamp();
+    return this.#seen
+      .all()
+      .flatMap((vm) => (isWithoutCopy(vm) ? [{ ...observationOf(vm, at), power: "shutoff" }] : []));
+  }
+
+  /** Records that a user wants the VM to stop, before the request reaches its host. */
+  async requestStop(vm: VmId, stop: () => Promise<void>): Promise<void> {
+    await this.#seen.load();
+    const record = async (stopRequestedAt: string | undefined): Promise<void> =>
+      // A store that fails must not keep a user from stopping a VM.
+      await this.#seen.change(vm, { stopRequestedAt }).catch(() => undefined);
+    await record(this.#options.world.clock.timestamp());
+    await stop().catch(async (error: unknown) => {
+      await record(undefined);
+      throw error;
+    });
   }
 
   lostAutostarts(): readonly LastSeenVm[] {
@@ -212,20 +258,21 @@ export class Failover implements FailoverPlane {
     return failures.all().find(({ vms }) => vms.includes(vm))?.host;
   }
 
-  /** Like `lostWith`, but also returns the VM's last host while that host may have booted unnoticed. */
+  /** Like `lostWith`, but also returns the VM's last host if it has lost the VM, or may have booted unnoticed. */
   mayBeLostWith(vm: VmId): HostName | undefined {
     const last = this.#seen.get(vm);
-    const isOpen = last !== undefined && ran(last) && !this.#boots.isVerified(last.host);
-    return this.lostWith(vm) ?? (isOpen && this.automation !== "off" ? last.host : undefined);
+    if (last === undefined) return this.lostWith(vm);
+    const isOpen = ran(last) && !this.#boots.isVerified(last.host);
+    return this.lostWith(vm) ?? (isOpen || last.isMissing === true ? last.host : undefined);
   }
 
   async whyHeld(vm: VmId, from: HostName): Promise<string | null> {
-    return await whyHeld({ ...this.#options, seen: this.#seen }, { vm, from });
+    return await whyHeld({ ...this.#options, seen: this.#seen, starters: this.#starters }, { vm, from });
   }
 
   async moved({ runsOn }: MoveReport, { vm }: MoveRequest): Promise<void> {
-    const { config, log, world } = this.#options;
-    if (config.automation === "off" || runsOn === null) return;
+    const { log, world } = this.#options;
+    if (runsOn === null) return;
     await this.#seen
       .came(vm, runsOn, world.clock.timestamp())
       .catch((error: unknown) => log.warn(messageOf(error), { vm }));
@@ -246,8 +293,22 @@ export class Failover implements FailoverPlane {
     await this.#vms.startedByHand(vm, target);
   }
 
-  connectionLost(host: HostName): void {
-    this.#boots.connectionLost(host);
+  onHostEvent(host: HostName, event: HypervisorEvent): void {
+    const { world, moves } = this.#options;
+    if (event.kind === "connection-lost") {
+      this.#boots.connectionLost(host);
+      this.#starters.readAgain(host);
+      this.disks.outdate(host);
+    } else if (event.kind === "stopped") {
+      this.guard.stopped(host, event.vm);
+      // The copy that is destroyed after a broken migration may be the last one.
+      const isLost = event.reason === "destroyed" && moves.unfinished.admitted().some(({ vm }) => vm === event.vm);
+      const end = { host, reason: isLost ? "other" : event.reason, at: world.clock.timestamp() } as const;
+      if (!event.byMigration) this.#seen.heard(event.vm, end);
+    } else if (event.kind === "started" || event.kind === "changed" || event.kind === "disks-changed") {
+      if (event.kind === "started") this.#seen.heard(event.vm, undefined);
+      this.disks.outdate(host, event.vm);
+    }
   }
 
   heard(host: HostName): void {
@@ -276,9 +337,25 @@ export class Failover implements FailoverPlane {
 
   async cancel(vm: string, actor: string): Promise<FailoverStatus> {
     this.#options.log.info(`${actor} cancels the restart of ${vm}`);
-    const isWaiting = this.#vms.open().some((restart) => restart.vm === vm || restart.name === vm);
-    if (isWaiting || !(await this.autostarts.forgetLost(vm))) await this.#vms.cancel(vm);
+    const isWaiting = this.#vms.open().some((one) => one.phase !== "running" && (one.vm === vm || one.name === vm));
+    if (isWaiting || !((await this.autostarts.forgetLost(vm)) || (await this.#dismiss(vm)))) await this.#vms.cancel(vm);
     return this.status();
+  }
+
+  /** Accepts that a VM is off, has crashed or ran twice. @returns false if the audit has no such finding. */
+  async #dismiss(wanted: string): Promise<boolean> {
+    const { down, damaged } = this.audits.current();
+    const stopped = down.filter(({ vm, cause }) => cause !== "silent" && this.lostWith(vm) === undefined);
+    const ids = new Set([...stopped.map(({ vm }) => vm), ...damaged.map(({ id }) => id)]);
+    const vms = this.#seen.all().filter(({ id, name }) => ids.has(id) && (id === wanted || isNamed(name, [wanted])));
+    for (const { id, stop } of vms) {
+      const ofStop =
+        stopped.some(({ vm }) => vm === id) && stop !== undefined
+          ? ({ power: "shutoff", stop: undefined } as const)
+          : {};
+      await this.#seen.change(id, { ...ofStop, isMissing: undefined, crashes: undefined, endedCopy: undefined });
+    }
+    return vms.length > 0;
   }
 
   async #watch(): Promise<void> {
@@ -289,6 +366,7 @@ export class Failover implements FailoverPlane {
         await this.#seen.load();
         await this.#hosts.start();
         this.#isLoaded = true;
+        void this.audits.watch(signal);
         void this.autostarts.watch(signal);
         void this.#plans.watch(signal);
         void this.#guests.watch(signal);
@@ -300,21 +378,37 @@ export class Failover implements FailoverPlane {
   }
 
   async #observe(signal: AbortSignal): Promise<void> {
-    const { snapshot, intents, moves, config } = this.#options;
+    const { snapshot, intents, isOffByOrder } = this.#options;
+    const isTakenDown = ({ name, holds = [] }: HostObservation): boolean =>
+      intents.automation().paused || isOffByOrder(name) || holds.some(({ kind }) => kind === "maintenance");
+    // A failure must begin with the stops that were heard before its host fell silent.
+    await this.#seen.settleStops({ hosts: snapshot().hosts, ...this.#inDoubt(), isTakenDown });
     await this.#hosts.observe(signal);
     await this.#boots.observe(signal);
-    // VMs that wait for a restart need their records even if their last host answers.
-    const waiting = intents.restarts.all().flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm]));
-    const hosts = config.automation === "off" ? [] : snapshot().hosts.map(({ name }) => name);
-    if (config.automation !== "off") {
-      const failing = new Set(
-        hosts.filter((host) => intents.failures.get(host) !== undefined || !this.#boots.isVerified(host)),
-      );
-      const moving = moves.unfinished.admitted().map(({ vm }) => vm);
-      await this.#seen.note(snapshot(), failing, new Set<VmId>([...moving, ...waiting]));
-    }
-    const observed = new Set(hosts);
-    await this.#seen.markUnverified(({ id, host }) => !observed.has(host) && !waiting.includes(id));
+    this.#starters.observe(signal);
+    const { failing, between } = this.#inDoubt();
+    await this.#seen.note(snapshot(), failing, between);
+    const observed = new Set(snapshot().hosts.map(({ name }) => name));
+    const isWaiting = (vm: VmId): boolean => (intents.restarts.get(vm)?.phase ?? "running") !== "running";
+    await this.#seen.markUnverified(({ id, host }) => !observed.has(host) && !isWaiting(id));
+    await restartCrashedVms({ ...this.#options, seen: this.#seen, restarts: this.#vms, failing });
     await this.#vms.observe(signal);
   }
+
+  /** Returns the hosts that may have booted, and the VMs that need their records even if their last host answers. */
+  #inDoubt(): { readonly failing: ReadonlySet<HostName>; readonly between: ReadonlySet<VmId> } {
+    const { snapshot, intents, moves } = this.#options;
+    const hosts = snapshot().hosts.map(({ name }) => name);
+    const waiting = intents.restarts.all().filter(({ phase }) => phase !== "running");
+    return {
+      failing: new Set(
+        hosts.filter((host) => intents.failures.get(host) !== undefined || !this.#boots.isVerified(host)),
+      ),
+      between: new Set([...moves.unfinished.admitted(), ...waiting].map(({ vm }) => vm)),
+    };
+  }
 }
+
+/** A transient VM has no definition on its host once it has stopped. */
+const isWithoutCopy = ({ isMissing, persistent, stop }: LastSeenVm): boolean =>
+  isMissing === true || (!persistent && stop !== undefined);

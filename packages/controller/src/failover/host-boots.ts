@@ -1,6 +1,6 @@
 /**
  * Notices that a host has booted, also if no controller saw its outage, and queues the VMs that should run there: those
- * that died with the host, and those with autostart.
+ * that stopped with the host, and those with autostart. Records the VMs that the host has lost.
  *
  * Invariants:
  * - After an interrupted connection, a stopped VM counts as shut down only when its host is known not to have booted.
@@ -13,8 +13,7 @@ import { sharedLimits } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
-import { ran } from "./last-seen.ts";
-import { isLeftByMove } from "./start-elsewhere.ts";
+import { isLeftByMove, ran } from "./stops.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 
 const limits = {
@@ -53,8 +52,7 @@ export class HostBoots {
    * the definitions are read again.
    */
   async load(): Promise<void> {
-    const { store, intents, world, config } = this.#options;
-    if (config.automation === "off") return;
+    const { store, intents, world } = this.#options;
     const definitions = grouped(await store.definitions.list(), ({ host }) => host);
     for (const { name: host } of world.inventory.hosts) {
       const [newest] = (definitions.get(host) ?? []).toSorted((one, other) => (one.readAt < other.readAt ? 1 : -1));
@@ -76,9 +74,8 @@ export class HostBoots {
   }
 
   async observe(signal: AbortSignal): Promise<void> {
-    const { snapshot, intents, config, seen } = this.#options;
-    const isNeeded = config.automation !== "off" || seen.all().some(({ startsWithHost }) => startsWithHost);
-    const hosts = new Set(isNeeded ? snapshot().hosts.map(({ name }) => name) : []);
+    const { snapshot, intents } = this.#options;
+    const hosts = new Set(snapshot().hosts.map(({ name }) => name));
     for (const boot of intents.boots.all()) {
       const { host } = boot;
       if (!hosts.has(host)) {
@@ -89,7 +86,6 @@ export class HostBoots {
         await intents.boots.put({ ...boot, isAutostartDue: false });
       }
     }
-    if (!isNeeded) return;
     for (const { name, reach } of snapshot().hosts) if (reach.kind !== "up") this.connectionLost(name);
     this.#rounds.observe(snapshot(), signal);
   }
@@ -109,13 +105,18 @@ export class HostBoots {
     if (hasBooted) {
       log.info(`${host} has booted`, { host });
       const isHeld = this.#isInMaintenance(host);
+      await this.#recordLosses(host, seenAt, true);
       await this.#queue(host, (vm) =>
-        ran(vm) ? config.automation === "automatic" || vm.startsWithHost : vm.startsWithHost && !isHeld,
+        vm.stop?.cause === "host"
+          ? config.automation === "automatic" || vm.startsWithHost
+          : vm.startsWithHost && !isHeld,
       );
       // An update leaves stopped VMs off, as it does with libvirt's autostart.
       const isUpdated = intents.stateOf(host).holds.some(({ by }) => by === "update");
-      await intents.boots.put({ host, id, seenAt, isAutostartDue: isHeld && !isUpdated });
+      await intents.boots.put({ host, id, seenAt, bootedAt: seenAt, isAutostartDue: isHeld && !isUpdated });
     } else {
+      // A host that was removed and added again has no stored boot.
+      if (before === undefined) await this.#recordLosses(host, seenAt, false);
       if (before !== undefined && !this.isVerified(host) && config.automation === "automatic")
         await this.#reportMissing(host);
       await intents.boots.put({ ...intents.boots.get(host), host, id: id ?? before?.id, seenAt });
@@ -144,6 +145,26 @@ export class HostBoots {
     const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
     const { uptimeMs = Infinity } = await world.hypervisor(host).survey(new Map(), bounded);
     return uptimeMs < passedMs;
+  }
+
+  /**
+   * Records which VMs have stopped with the host, and which definitions the host has lost. A single stopped VM that is
+   * gone was probably deleted, so stopped VMs count only if the host has none of its VMs.
+   */
+  async #recordLosses(host: HostName, at: string, hasBooted: boolean): Promise<void> {
+    const { seen, snapshot } = this.#options;
+    const present = new Set(snapshot().vms.map(({ id }) => id));
+    const hasLostAll = !snapshot().vms.some((vm) => vm.host === host && seen.get(vm.id)?.host === host);
+    if (hasBooted) await seen.hostWentDown(host);
+    const changed = this.#stoppedOn(host).flatMap((vm) => {
+      const isLost = vm.persistent && !present.has(vm.id);
+      const isMissing = isLost && (hasLostAll || (hasBooted && (ran(vm) || vm.stop !== undefined)));
+      const hasStopped = ran(vm) && (hasBooted || isMissing);
+      if (!isMissing && !hasStopped) return [];
+      const stop = vm.stop ?? (hasStopped ? ({ cause: "host", host, at } as const) : undefined);
+      return [{ ...vm, stop, isMissing: isMissing || undefined }];
+    });
+    if (changed.length > 0) await seen.put(changed);
   }
 
   async #queue(host: HostName, isDue: (vm: LastSeenVm) => boolean): Promise<void> {

@@ -18,7 +18,7 @@ import {
 } from "@trunkline/scheduler";
 import type { FailureAction, FailureStatus, LeaseVerdict } from "@trunkline/scheduler";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { HostFailure, HostName, HostProtection, Snapshot, VmSummary } from "@trunkline/model";
+import type { HostFailure, HostName, HostProtection, Snapshot, VmId, VmSummary } from "@trunkline/model";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { whyNotFenced } from "./why-not-fenced.ts";
@@ -37,7 +37,7 @@ import type { FencingDryRun } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 import { Witnesses } from "./witnesses.ts";
 import { failoverLimits } from "./limits.ts";
-import { ran } from "./last-seen.ts";
+import { lostWithHost, ran } from "./stops.ts";
 
 const limits = {
   failurePollMs: 2_000,
@@ -109,7 +109,7 @@ export class HostFailures {
         // The host may have returned while no controller ran, so the old confirmation is invalid.
         await intents.failures.put(up.has(failure.host) ? { ...resumed, proof: null } : resumed);
       } else await intents.failures.remove(failure.host);
-    for (const part of [intents.powerTrusts, intents.leases, intents.addresses, intents.witnesses])
+    for (const part of [intents.powerTrusts, intents.leases, intents.addresses, intents.witnesses, intents.starters])
       for (const { host } of part.all()) if (!known.has(host)) await part.remove(host);
     this.#witnesses.load();
     for (const { host } of intents.failures.all()) {
@@ -232,7 +232,7 @@ export class HostFailures {
         "Check whether the VMs of the host still run. Use --force only if you have checked on site that the host has no power.",
       );
     const failure = intents.failures.get(host) ?? this.#begin(host);
-    await restarts.begin(failure);
+    await restarts.begin(failure, true);
     await this.#put(confirmedOff(failure, by, world.clock.timestamp()));
     void this.#loop.reconcile(host);
   }
@@ -240,7 +240,7 @@ export class HostFailures {
   #begin(host: HostName): HostFailure {
     const { world, seen, moves } = this.#options;
     const moving = moves.unfinished.admitted().filter(({ source, target }) => source === host || target === host);
-    const own = seen.ranOn(host).filter((vm) => otherManager(vm, world.inventory) === undefined);
+    const own = lostWithHost(seen.on(host)).filter((vm) => otherManager(vm, world.inventory) === undefined);
     const vms = [...new Set([...own.map(({ id }) => id), ...moving.map(({ vm }) => vm)])];
     return beginFailure({ host, vms, isPowerTrusted: this.#power.isTrusted(host) }, world.clock.timestamp());
   }
@@ -264,7 +264,7 @@ export class HostFailures {
     }
     const wasOff = before.phase === "fenced" || before.phase === "emptied";
     if (!wasOff && before.phase !== failure.phase && (failure.phase === "fenced" || failure.phase === "returning"))
-      await restarts.begin(failure);
+      await restarts.begin(failure, failure.phase === "fenced");
     if (JSON.stringify(failure) !== JSON.stringify(before)) await this.#put(failure);
     if (action !== null) await this.#carryOut(failure, action, signal);
     if (failure.phase !== before.phase) return "again";
@@ -313,7 +313,7 @@ export class HostFailures {
       controls: world.power(host),
       ...life,
       lease,
-      against: this.#against(host, failure.vms.length),
+      against: this.#against(host, failure.vms.filter((vm) => this.#mayRun(vm)).length),
       refusal: this.#given.get(host) ?? null,
       waiting: restarts.waitingOf(host),
       oldCopies: restarts.oldCopiesOn(host).length,
@@ -345,7 +345,7 @@ export class HostFailures {
     const { host, vms, silentSince } = failure;
     if (restarts.waitingOf(host) > 0) return true;
     if (config.automation !== "automatic") return false;
-    const own = vms.filter((vm) => !restarts.isHandled(vm, failure));
+    const own = vms.filter((vm) => !restarts.isHandled(vm, failure) && this.#mayRun(vm));
     if (own.every((vm) => holds(running, vm))) return false;
     if ((await hasStartedSince(world, host, silentSince, signal)) === true) return true;
     // VMs with autostart and migrating VMs do not prove that the host kept running.
@@ -353,6 +353,12 @@ export class HostFailures {
     for (const vm of own)
       if (holds(running, vm) && !moving.has(vm) && !(await mayStartWithHost(this.#options, vm))) return false;
     return true;
+  }
+
+  /** A host whose VMs have all stopped before it fell silent is shutting down or rebooting, so its power stays on. */
+  #mayRun(vm: VmId): boolean {
+    const { seen, intents } = this.#options;
+    return seen.get(vm)?.power !== "shutoff" || intents.restarts.get(vm)?.phase === "starting";
   }
 
   #against(host: HostName, vms: number, snapshot = this.#options.snapshot()): string | null {

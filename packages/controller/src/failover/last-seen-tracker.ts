@@ -1,14 +1,23 @@
 /** Stores where each VM was last observed, because the controller may start after a host has failed. */
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { Definitions } from "@trunkline/ports";
-import { areAsKnown, areAsListed, ran, seenSince } from "./last-seen.ts";
+import { areAsKnown, areAsListed, seenSince } from "./last-seen.ts";
+import { afterHostWentDown, msBetween, ran, settledStops } from "./stops.ts";
+import type { HeardEnd, StopFacts } from "./stops.ts";
+
+const limits = {
+  /** Time after the end of a VM by which the surveys of its host show the end, and the record has it. */
+  endMs: 10_000,
+} as const;
 
 export class LastSeenTracker {
   readonly #store: Definitions;
   readonly #known = new Map<VmId, LastSeenVm>();
   /** Times of arrival of VMs that the last snapshot may still show on another host. */
   readonly #cameAt = new Map<VmId, string>();
+  readonly #ends = new Map<VmId, HeardEnd>();
   #isLoaded = false;
+  #version = 0;
   #sequence = -1;
   /** VM list of the last snapshot without changes. Undefined after any other change. */
   #listed: readonly VmObservation[] | undefined;
@@ -21,6 +30,12 @@ export class LastSeenTracker {
     if (this.#isLoaded) return;
     for (const vm of await this.#store.lastSeen()) if (!this.#known.has(vm.id)) this.#known.set(vm.id, vm);
     this.#isLoaded = true;
+    this.#version += 1;
+  }
+
+  /** Changes with every record. */
+  get version(): number {
+    return this.#version;
   }
 
   get(vm: VmId): LastSeenVm | undefined {
@@ -31,21 +46,39 @@ export class LastSeenTracker {
     return [...this.#known.values()];
   }
 
-  ranOn(host: HostName): readonly LastSeenVm[] {
-    return this.all().filter((vm) => vm.host === host && ran(vm));
+  on(host: HostName): readonly LastSeenVm[] {
+    return this.all().filter((vm) => vm.host === host);
+  }
+
+  /** @param end undefined: the VM has started. */
+  heard(vm: VmId, end: HeardEnd | undefined): void {
+    if (end === undefined) this.#ends.delete(vm);
+    else this.#ends.set(vm, end);
+  }
+
+  async settleStops(facts: Omit<StopFacts, "records" | "ends">): Promise<void> {
+    const changed = settledStops({ ...facts, records: this.all(), ends: this.#ends });
+    if (changed.length > 0) await this.put(changed);
+  }
+
+  /** Records that a host was off, so that the VMs which stopped just before do not count as planned stops. */
+  async hostWentDown(host: HostName): Promise<void> {
+    const changed = afterHostWentDown(this.on(host));
+    if (changed.length > 0) await this.put(changed);
   }
 
   async note(snapshot: Snapshot, failing: ReadonlySet<HostName>, between: ReadonlySet<VmId>): Promise<void> {
     if (snapshot.sequence === this.#sequence) return;
-    if (this.#cameAt.size === 0 && this.#isKnown(snapshot.vms)) {
-      this.#sequence = snapshot.sequence;
-      return;
+    if (this.#cameAt.size > 0 || !this.#isKnown(snapshot.vms)) {
+      const before = { known: this.#known, cameAt: this.#cameAt, ends: this.#ends };
+      const { changed, gone } = seenSince({ snapshot, failing, between, ...before });
+      if (changed.length > 0) await this.put(changed);
+      if (gone.length > 0) await this.#remove(gone);
     }
-    const { changed, gone } = seenSince({ snapshot, known: this.#known, failing, between, cameAt: this.#cameAt });
-    if (changed.length > 0) await this.put(changed);
-    if (gone.length > 0) await this.#store.removeLastSeen(gone);
-    for (const vm of gone) this.#known.delete(vm);
-    if (gone.length > 0) this.#listed = undefined;
+    for (const [vm, { host, at }] of this.#ends) {
+      const observedAt = snapshot.hosts.find(({ name }) => name === host)?.observedAt ?? at;
+      if (!between.has(vm) && msBetween(at, observedAt) >= limits.endMs) this.#ends.delete(vm);
+    }
     const observed = snapshot.hosts.flatMap(({ reach, observedAt }) => (reach.kind === "up" ? [observedAt ?? ""] : []));
     for (const [vm, at] of this.#cameAt) if (observed.every((time) => time > at)) this.#cameAt.delete(vm);
     this.#sequence = snapshot.sequence;
@@ -55,9 +88,9 @@ export class LastSeenTracker {
   async came(vm: VmId, host: HostName, at: string): Promise<void> {
     const known = this.#known.get(vm);
     this.#cameAt.set(vm, at);
-    if (known !== undefined && (known.host !== host || !ran(known))) {
+    if (known !== undefined && (known.host !== host || !ran(known) || known.stop !== undefined)) {
       const hostStartsIt = known.hostStartsIt || (known.startsWithHost && known.host !== host);
-      await this.put([{ ...known, host, power: "running", hostStartsIt }]);
+      await this.put([{ ...known, host, power: "running", hostStartsIt, stop: undefined, isMissing: undefined }]);
     }
   }
 
@@ -71,6 +104,20 @@ export class LastSeenTracker {
     await this.#store.putLastSeen(vms);
     for (const vm of vms) this.#known.set(vm.id, vm);
     this.#listed = undefined;
+    this.#version += 1;
+  }
+
+  /** Changes the newest record of a VM, if there is one. */
+  async change(vm: VmId, change: Partial<LastSeenVm>): Promise<void> {
+    const known = this.#known.get(vm);
+    if (known !== undefined) await this.put([{ ...known, ...change }]);
+  }
+
+  async #remove(vms: readonly VmId[]): Promise<void> {
+    await this.#store.removeLastSeen(vms);
+    for (const vm of vms) this.#known.delete(vm);
+    this.#listed = undefined;
+    this.#version += 1;
   }
 
   /** Compares with the previous VM list first, which is ten times faster for 100,000 VMs. */

@@ -45,6 +45,7 @@ function after(
     known: new Map(before.map((known) => [known.id, known])),
     failing: new Set([...silent, ...failing]),
     between: new Set(moving),
+    ends: new Map(),
     cameAt: new Map(cameAt === undefined ? [] : [[vm, second(cameAt)]]),
   });
   if (gone.length > 0) return "gone";

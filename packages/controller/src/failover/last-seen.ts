@@ -1,6 +1,8 @@
-/** Determines where each VM was last observed and whether it ran. Pure. */
+/** Determines where each VM was last observed, whether it ran, and why it has stopped. Pure. */
 import { vmSummaryOf } from "@trunkline/model";
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { afterStop, isStartingUp, ran, stoppedBy } from "./stops.ts";
+import type { HeardEnd } from "./stops.ts";
 
 export interface SeenBefore {
   readonly snapshot: Snapshot;
@@ -11,6 +13,8 @@ export interface SeenBefore {
   readonly between: ReadonlySet<VmId>;
   /** Times at which VMs have arrived on their recorded host. Older observations are ignored. */
   readonly cameAt: ReadonlyMap<VmId, string>;
+  /** The last event about the end of each VM. */
+  readonly ends: ReadonlyMap<VmId, HeardEnd>;
 }
 
 export interface SeenChanges {
@@ -18,7 +22,7 @@ export interface SeenChanges {
   readonly gone: readonly VmId[];
 }
 
-export function seenSince({ snapshot, known, failing, between, cameAt }: SeenBefore): SeenChanges {
+export function seenSince({ snapshot, known, failing, between, cameAt, ends }: SeenBefore): SeenChanges {
   const up = new Set(snapshot.hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
   const isOutdated = (id: VmId, observedAt: string | null | undefined): boolean => {
     const at = cameAt.get(id);
@@ -29,7 +33,7 @@ export function seenSince({ snapshot, known, failing, between, cameAt }: SeenBef
   for (const vm of snapshot.vms) {
     if (vm.isLastSeen || !up.has(vm.host) || isOutdated(vm.id, vm.observedAt)) continue;
     const before = known.get(vm.id);
-    if (vm.power === "running" && before !== undefined && isSame(before, vm)) {
+    if (vm.power === "running" && before !== undefined && isCurrent(before, vm)) {
       asBefore.add(vm.id);
       continue;
     }
@@ -47,19 +51,39 @@ export function seenSince({ snapshot, known, failing, between, cameAt }: SeenBef
     const before = known.get(id);
     const copy = copyThatCounts(there, before, before !== undefined && isOpen(before), failing);
     if (copy === undefined) continue;
-    const seen = seenOf(copy, before);
-    if (before === undefined || !isSame(before, seen)) changed.push(seen);
+    // A transient VM leaves nothing behind when it stops. A stopped copy on another host is an old definition.
+    if (before?.persistent === false && copy.power === "shutoff" && copy.host !== before.host) {
+      const ended = withoutCopy(before, ends.get(id));
+      if (ended !== undefined && ended !== before) changed.push(ended);
+      if (ended !== undefined) continue;
+    }
+    if (before === undefined || !isCurrent(before, copy)) changed.push(seenOf(copy, before, ends.get(id)));
   }
   const gone: VmId[] = [];
-  for (const [id, vm] of known) if (!asBefore.has(id) && !copies.has(id) && !isOpen(vm)) gone.push(id);
+  for (const [id, vm] of known) {
+    if (asBefore.has(id) || copies.has(id) || isOpen(vm)) continue;
+    const ended = withoutCopy(vm, ends.get(id));
+    if (ended === undefined) gone.push(id);
+    else if (ended !== vm) changed.push(ended);
+  }
   return { changed, gone };
+}
+
+/** Returns the record of a VM that its host no longer lists. Undefined if somebody has deleted or moved the VM. */
+function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined): LastSeenVm | undefined {
+  if (before.isMissing === true) return ran(before) ? { ...before, power: "shutoff", reason: "other" } : before;
+  if (before.persistent) return undefined;
+  const { host, stop } = before;
+  const known = end?.host === host ? end : stop && ({ host, reason: "other", at: stop.at } as const);
+  const after = ran(before) && known !== undefined ? stoppedBy(before, known) : before;
+  return after.stop === undefined ? undefined : after;
 }
 
 export const areAsKnown = (vms: readonly VmObservation[], known: ReadonlyMap<VmId, LastSeenVm>): boolean =>
   vms.length === known.size &&
   vms.every((vm) => {
     const before = known.get(vm.id);
-    return before !== undefined && isSame(before, vm);
+    return before !== undefined && isCurrent(before, vm);
   });
 
 export const areAsListed = (vms: readonly VmObservation[], before: readonly VmObservation[]): boolean =>
@@ -84,14 +108,24 @@ function copyThatCounts(
   return paused ?? copies.find(atHome) ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
 }
 
-/** True for running and paused guests, because both have their memory on the host. */
-export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === "running" || power === "paused";
-
 /** True if the VM is expected to run after a boot of its host. */
-export const shouldRun = (vm: LastSeenVm): boolean => ran(vm) || vm.startsWithHost;
+export const shouldRun = (vm: LastSeenVm): boolean => ran(vm) || vm.startsWithHost || vm.stop !== undefined;
 
-const seenOf = (vm: VmObservation, before: LastSeenVm | undefined): LastSeenVm => ({
+function stopOf(vm: VmObservation, before: LastSeenVm, end: HeardEnd | undefined): Partial<LastSeenVm> {
+  const { stop, crashes, stopRequestedAt } = before;
+  if (isStartingUp(vm)) return { stop, crashes };
+  if (vm.power !== "shutoff") return { crashes, stopRequestedAt };
+  // Only the VM's own host counts, because another host may give the reason of an earlier run.
+  const own = { host: before.host, at: vm.observedAt };
+  const isHeard = end?.host === before.host || end?.host === vm.host;
+  const after = afterStop(before, { ...own, reason: isHeard ? end.reason : vm.reason });
+  // Somebody has moved the stopped VM, so its old host did not stop it.
+  return after.stop?.cause === "orderly" && vm.host !== before.host ? { ...after, stop: undefined } : after;
+}
+
+const seenOf = (vm: VmObservation, before: LastSeenVm | undefined, end: HeardEnd | undefined): LastSeenVm => ({
   ...vmSummaryOf(vm),
+  ...(before && { ...stopOf(vm, before, end), endedCopy: before.endedCopy }),
   vcpus: vm.vcpus,
   startsWithHost: before?.startsWithHost ?? false,
   // A migration may have copied autostart, until the new host is asked. A transient VM cannot have autostart.
@@ -101,17 +135,21 @@ const seenOf = (vm: VmObservation, before: LastSeenVm | undefined): LastSeenVm =
     (before.hostStartsIt || (before.startsWithHost && before.host !== vm.host)),
 });
 
-type Noted = "host" | "power" | "name" | "manager" | "memoryMiB" | "vcpus" | "persistent" | "isUnverified";
+type Noted = "host" | "power" | "reason" | "name" | "manager" | "memoryMiB" | "vcpus" | "persistent" | "isUnverified";
 
 const isSame = (one: Pick<LastSeenVm, Noted>, other: Pick<LastSeenVm, Noted>): boolean =>
   one.host === other.host &&
   one.power === other.power &&
+  one.reason === other.reason &&
   one.name === other.name &&
   one.manager === other.manager &&
   one.memoryMiB === other.memoryMiB &&
   one.vcpus === other.vcpus &&
   one.persistent === other.persistent &&
   one.isUnverified === other.isUnverified;
+
+const isCurrent = (record: LastSeenVm, vm: VmObservation): boolean =>
+  isSame(record, vm) && record.isMissing !== true && (record.stop === undefined || vm.power !== "running");
 
 export const observationOf = (vm: LastSeenVm, observedAt: string): VmObservation => ({
   ...vmSummaryOf(vm),

@@ -8,7 +8,10 @@ import { observationOf } from "./last-seen.ts";
 import { isHome, whyNotRestart } from "./start-elsewhere.ts";
 import type { RestartQuestion, VmRestartsOptions } from "./start-elsewhere.ts";
 
-export type RestartChecksOptions = Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "startVerdicts">;
+export type RestartChecksOptions = Pick<
+  VmRestartsOptions,
+  "world" | "store" | "seen" | "snapshot" | "startVerdicts" | "guard"
+>;
 
 /** Checks that the placement does for all VMs together. */
 export const checkedByPlacement: readonly string[] = ["memory-fits", placementRule, reservationRule];

@@ -1,24 +1,23 @@
 /** Starts a VM of a failed host on another host from its stored definition. */
 import { TrunklineError, commandLine, isStorageLocked, messageOf } from "@trunkline/model";
-import type {
-  HostName,
-  KeptDefinition,
-  BackedUpVm,
-  LastSeenVm,
-  VmId,
-  VmObservation,
-  VmRestart,
-} from "@trunkline/model";
+import type { HostName, KeptDefinition, BackedUpVm, LastSeenVm, VmId, VmRestart } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
+import { savedMemoryText } from "../definitions/backup-record.ts";
 import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, undefineCopy, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
+import { writtenInBackup } from "./audit/open-disks.ts";
+import type { StartGuard } from "./audit/start-guard.ts";
+import type { HostStarters } from "./host-starters.ts";
+import { isLeftByMove } from "./stops.ts";
 
 export interface VmRestartsOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
+  readonly guard: StartGuard;
+  readonly starters: Pick<HostStarters, "whyHeld">;
   readonly isOff: (host: HostName) => boolean;
   readonly isBootVerified: (host: HostName) => boolean;
   readonly isOffNow: (host: HostName, signal: AbortSignal) => Promise<boolean>;
@@ -30,15 +29,19 @@ interface HeldQuestion extends Pick<VmRestart, "vm" | "from" | "despiteAutostart
 
 /** Returns the problem that a person must solve first, or null. */
 export async function whyHeld(
-  { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
+  { store, seen, starters }: Pick<VmRestartsOptions, "store" | "seen" | "starters">,
   { vm, from, despiteAutostart, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
   const kept = await findDefinitionBackup(store, vm);
   if (kept === undefined) return noDefinition;
   if (kept.lacks.length > 0) return kept.lacks.join("; ");
+  // The host may have gone down before the definition was read again.
+  const known = seen.get(vm);
+  if (known?.power === "shutoff" && known.reason === "saved") return savedMemoryText(known.host);
   const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
-  return despiteAutostart !== true && isStartedByHost(kept, seen.get(vm)) ? duplicateRisk(from) : null;
+  if (despiteAutostart === true) return null;
+  return isStartedByHost(kept, known) ? duplicateRisk(from) : starters.whyHeld(from, known);
 }
 
 const noDefinition = "the controller has no copy of the VM's definition";
@@ -69,7 +72,7 @@ export async function startElsewhere(
   restart: VmRestart & { readonly target: HostName },
   signal: AbortSignal,
 ): Promise<RestartStatus["outcome"]> {
-  const { world, store } = options;
+  const { world, store, guard } = options;
   const { vm, from, target } = restart;
   let undo = async (): Promise<void> => undefined;
   try {
@@ -94,10 +97,14 @@ export async function startElsewhere(
       const hadOne = await defineFromBackup(options, kept, target, signal);
       if (!hadOne) undo = async () => await undefineCopy(hypervisor, vm, kept.snapshots, signal);
     }
-    await hypervisor.start(vm, signal);
+    const defined = await hypervisor.storedDefinition(vm, signal);
+    if (defined === undefined) return refused(`${target} no longer has the VM`);
+    const writer = await guard.writerOn(target, defined.description, signal);
+    await guard.allow(writer, async () => await hypervisor.start(vm, signal), signal);
     return refused("the VM stopped immediately after its start");
   } catch (error) {
-    if (!(error instanceof TrunklineError) || error.code !== "host.failed") return "unknown";
+    if (!(error instanceof TrunklineError) || (error.code !== "host.failed" && error.code !== "vm.no-place"))
+      return "unknown";
     const why = messageOf(error);
     const isLocked = isStorageLocked(why);
     if (!isLocked) await undo().catch(() => undefined);
@@ -105,7 +112,7 @@ export async function startElsewhere(
   }
 }
 
-export interface RestartQuestion extends HeldQuestion, Pick<VmRestart, "afterBoot"> {
+export interface RestartQuestion extends HeldQuestion, Pick<VmRestart, "afterBoot" | "afterCrash"> {
   readonly target: HostName;
 }
 
@@ -119,12 +126,12 @@ export const isHome = ({ seen }: Pick<VmRestartsOptions, "seen">, { vm, from, ta
  * @throws host.unreachable, host.failed.
  */
 export async function whyNotRestart(
-  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot">,
+  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "guard">,
   question: RestartQuestion,
   search: NewerImageSearch,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { world, store, seen } = options;
+  const { world, store, seen, guard } = options;
   const { vm, from, target, oldCopies } = question;
   const known = seen.get(vm);
   if (known?.isUnverified === true && !known.startsWithHost) return unverifiedText(known.name);
@@ -132,9 +139,13 @@ export async function whyNotRestart(
   const start = { host: target, kept, snapshot: options.snapshot() };
   const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
   const own = isHome(options, question) ? await world.hypervisor(target).storedDefinition(vm, bounded) : undefined;
-  if (own !== undefined) return await search.whyOutdated({ ...start, definition: own.description }, signal);
-  if (question.afterBoot === true && known?.persistent === true && isHome(options, question))
-    return `${from} no longer has the VM, so the VM may have been deleted or moved`;
+  if (own !== undefined)
+    return (
+      (await search.whyOutdated({ ...start, definition: own.description }, signal)) ??
+      (await guard.whyNot(await guard.writerOn(target, own.description, bounded), signal))
+    );
+  const wasKept = question.afterBoot === true || question.afterCrash === true;
+  if (wasKept && known?.persistent === true && isHome(options, question)) return missingText(known);
   if (kept === undefined) return noDefinition;
   if (kept.lacks.length > 0 && !isHome(options, question)) {
     // A migration removes these parts from its source together with the definition.
@@ -147,9 +158,14 @@ export async function whyNotRestart(
     (await whyNotOnTarget(options, kept, target, signal)) ??
     (kept.description === undefined
       ? noDefinition
-      : await search.whyOutdated({ ...start, definition: kept.description }, signal))
+      : await search.whyOutdated({ ...start, definition: kept.description }, signal)) ??
+    // The target is proven to have the disks that the last host has identified.
+    (await guard.whyNot({ vm, name: kept.name, host: kept.host, disks: writtenInBackup(kept) }, signal))
   );
 }
+
+const missingText = ({ host, name }: LastSeenVm): string =>
+  `${host} no longer has the VM, so the VM may have been deleted or moved. Otherwise, start it from its stored definition with: ${commandLine(["trunkline", "vm", "start", name])}`;
 
 /**
  * A VM that was migrating to the failed host may not have arrived, so the definition must be the newest for both hosts.
@@ -165,13 +181,6 @@ async function whyNotNewest(
 }
 
 const refused = (why: string): RestartStatus["outcome"] => ({ why, isLocked: false });
-
-/**
- * Matches a copy that a broken migration has left paused. Its memory is outdated if the VM continued on another host.
- * Until the migration is settled, it may be the VM itself.
- */
-export const isLeftByMove = ({ power, reason }: Pick<VmObservation, "power" | "reason">): boolean =>
-  power === "paused" && reason === "migration";
 
 /** @returns `unknown` if the failed host may run the VM. */
 async function copyOnFailedHost(

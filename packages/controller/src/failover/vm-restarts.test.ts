@@ -296,14 +296,14 @@ it("a VM that was stopped when its host failed can be started once this host is 
   );
 });
 
-it("the start of a VM whose host is off warns if a running VM uses the same RBD image", async () => {
+it("the start of a VM whose host is off is refused if a running VM uses the same RBD image", async () => {
   const disks = [{ target: "vda", pool: "ceph", format: "raw", sharedWith: "spare" }];
   await phasesOf(
     async ({ cluster, clock, service }) => {
       cluster.turnOff("h1");
       await clock.sleep(180_000, never);
-      const { warnings } = await service.vms.planStart(cluster.vm("spare").id, hostName("h3"), never);
-      expect(warnings).toContainEqual(expect.stringMatching(/^twin runs on h2 with rbd:ceph\/spare/));
+      const plan = service.vms.planStart(cluster.vm("spare").id, hostName("h3"), never);
+      await expect(plan).rejects.toThrow("its disk rbd:ceph/spare is in use by twin on h2");
     },
     {
       vms: [web1, { ...web1, name: "spare", isStopped: true, disks }, { ...web1, name: "twin", host: "h2", disks }],

@@ -9,14 +9,16 @@
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
-import { isNamed, messageOf, remembered, TrunklineError } from "@trunkline/model";
+import { commandLine, isNamed, messageOf, remembered, TrunklineError } from "@trunkline/model";
 import type { DomainState, HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf, shouldRun } from "./last-seen.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { disksOnlyOn } from "../definitions/second-definitions.ts";
 import { undefineCopy } from "../definitions/start-from-backup.ts";
 import { DiskPlaces } from "./disk-places.ts";
-import { isLeftByMove, startElsewhere, whyHeld, duplicateRisk, unverifiedText } from "./start-elsewhere.ts";
+import { whyWaitAfterShutdown } from "./shutdown-wait.ts";
+import { startElsewhere, whyHeld, duplicateRisk, unverifiedText } from "./start-elsewhere.ts";
+import { isLeftByMove, isOrderly, isStartingUp, stopLimits } from "./stops.ts";
 import { failoverLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
@@ -43,13 +45,15 @@ export class VmRestarts {
     this.#disks = new DiskPlaces(options);
   }
 
-  async begin(failure: HostFailure): Promise<void> {
+  /** @param isOff false if the host answers again, and may never have been off. */
+  async begin(failure: HostFailure, isOff: boolean): Promise<void> {
     const { host, vms } = failure;
     const { seen, intents, world } = this.#options;
+    if (isOff) await seen.hostWentDown(host);
     for (const vm of vms) {
       const before = intents.restarts.get(vm);
       const known = seen.get(vm);
-      if (known === undefined || this.isHandled(vm, failure)) continue;
+      if (known === undefined || isOrderly(known) || this.isHandled(vm, failure)) continue;
       const { name, memoryMiB } = known;
       const begun = beginRestart({ vm, name, memoryMiB, from: host }, world.clock.timestamp());
       const oldCopies = [...new Set([...begun.oldCopies, ...(before?.oldCopies ?? [])])];
@@ -63,6 +67,16 @@ export class VmRestarts {
     if (before !== undefined && before.phase !== "running" && before.phase !== "given-up") return;
     const begun = beginRestart({ vm, name, memoryMiB, from }, this.#options.world.clock.timestamp());
     await this.#put({ ...begun, afterBoot: true, oldCopies: [...new Set([from, ...(before?.oldCopies ?? [])])] });
+  }
+
+  /** Queues a VM that was killed or has crashed on a host that still answers. */
+  async beginAfterCrash({ id: vm, name, memoryMiB, host: from }: LastSeenVm): Promise<void> {
+    const { intents, world } = this.#options;
+    const at = world.clock.timestamp();
+    const begun = beginRestart({ vm, name, memoryMiB, from }, at);
+    const notBefore = new Date(Date.parse(at) + stopLimits.crashPauseMs).toISOString();
+    const oldCopies = intents.restarts.get(vm)?.oldCopies ?? [];
+    await this.#put({ ...begun, afterCrash: true, notBefore, oldCopies, why: "it was killed or has crashed" });
   }
 
   /** Leaves it to a person whether a VM starts whose end the controller has not seen. */
@@ -80,7 +94,7 @@ export class VmRestarts {
   async startedByHand({ id: vm, name, memoryMiB, host: from }: VmObservation, target: HostName): Promise<void> {
     const begun = beginRestart({ vm, name, memoryMiB, from }, this.#options.world.clock.timestamp());
     const oldCopies = [...new Set([from, ...(this.#options.intents.restarts.get(vm)?.oldCopies ?? [])])];
-    await this.#put({ ...begun, phase: "running", target, oldCopies });
+    await this.#put({ ...begun, phase: "running", target, oldCopies: oldCopies.filter((host) => host !== target) });
   }
 
   /** True if the VM is queued for restart or was restarted after this host failed. */
@@ -138,8 +152,7 @@ export class VmRestarts {
     for (const failure of intents.failures.all())
       if (failure.vms.includes(vm))
         await intents.failures.put({ ...failure, vms: failure.vms.filter((other) => other !== vm) });
-    const known = seen.get(vm);
-    if (known !== undefined) await seen.put([{ ...known, power: "shutoff" }]);
+    await seen.change(vm, { power: "shutoff", stop: undefined, isMissing: undefined });
     await intents.restarts.remove(vm);
   }
 
@@ -215,7 +228,7 @@ export class VmRestarts {
   }
 
   async #clearOne(host: HostName, restart: VmRestart, signal: AbortSignal): Promise<void> {
-    const { world, log } = this.#options;
+    const { world, log, seen } = this.#options;
     const { vm, name } = restart;
     const runsOn = this.#runningOn(vm, host);
     const hypervisor = world.hypervisor(host);
@@ -257,6 +270,8 @@ export class VmRestarts {
     }
     if (old.kind === "present" && old.power !== "shutoff") {
       log.warn(`${name} runs on ${host} and on ${place}; ending the old copy on ${host}`, { host, vm });
+      // The record comes first, so that no crash of the controller hides that the VM ran twice.
+      if (!isLeftByMove(old)) await seen.change(vm, { endedCopy: { host, at: world.clock.timestamp() } });
       await hypervisor.destroy(vm, signal);
     }
     if (old.kind === "present")
@@ -380,6 +395,7 @@ export class VmRestarts {
       mayRunOn: elsewhere?.kind === "unreachable" ? last : isHome ? this.#unreadHost(restart) : null,
       leftOn: this.#leftOn(vm),
       isMoving: this.#isMoving(vm),
+      awaitsHome: known !== undefined && isOff(from) ? this.#whyAwaitsHome(restart, known) : null,
       obstacle: phase === "starting" ? null : ((await this.#whyHeld(restart)) ?? this.#whyNowhere(restart)),
       onTarget:
         there === undefined || there.kind === "unreachable"
@@ -396,6 +412,13 @@ export class VmRestarts {
         ? this.#atHome(restart, turn, signal)
         : { place: place.host, placeWhy: place.why }),
     };
+  }
+
+  #whyAwaitsHome(restart: VmRestart, known: LastSeenVm): string | null {
+    const { world, snapshot, seen, intents, isOffByOrder } = this.#options;
+    const stored = { records: seen.all(), failures: intents.failures.all(), boots: intents.boots.all() };
+    const facts = { at: world.clock.timestamp(), snapshot: snapshot(), isOffByOrder, ...stored };
+    return whyWaitAfterShutdown(restart, known, facts);
   }
 
   #atHome(
@@ -430,10 +453,10 @@ export class VmRestarts {
     const known = this.#held.get(restart.vm);
     if (known !== undefined && nowMs - known.atMs < failoverLimits.failureCooldownMs) return known.why;
     const text = await whyHeld(this.#options, restart);
-    const retry = `trunkline failover retry ${restart.name} --despite-autostart`;
+    const retry = commandLine(["trunkline", "failover", "retry", restart.name, "--despite-autostart"]);
     const back = `${text ?? ""}. The VM starts when ${restart.from} is back`;
     const why =
-      text === duplicateRisk(restart.from)
+      text?.startsWith(duplicateRisk(restart.from)) === true
         ? `${text}. After you have prevented that start, run: ${retry}`
         : text === null
           ? null
@@ -568,7 +591,8 @@ export class VmRestarts {
     if (isAsBefore) return;
     const where = target === null ? "" : ` on ${target}`;
     log.info(`${name}, which ran on ${from}, is ${phase}${where}${why === null ? "" : `: ${why}`}`, { vm, host: from });
-    await moveEvents.publish({ kind: "vm-restart", vm, vmName: name, from, phase, target, why });
+    const cause = restart.afterCrash === true ? ({ afterCrash: true } as const) : {};
+    await moveEvents.publish({ kind: "vm-restart", vm, vmName: name, from, phase, target, why, ...cause });
   }
 }
 
@@ -586,7 +610,5 @@ interface OtherCopy {
   readonly isStopped: boolean;
 }
 
-const isStartingUp = ({ power, reason }: Pick<VmObservation, "power" | "reason">): boolean =>
-  power === "paused" && reason === "starting-up";
 const isStopped = (state: DomainState): boolean => state.kind === "present" && state.power === "shutoff";
 const isRunning = (state: DomainState | undefined): boolean => state?.kind === "present" && state.power === "running";

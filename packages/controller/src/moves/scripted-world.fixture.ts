@@ -160,6 +160,7 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
     roomFor: async () => undefined,
     imagesInUse: async () => [],
     activeImages: async () => new Map(),
+    openDisks: async () => new Map(),
     createVolume: async ({ path }) => {
       call(`make ${path}`);
     },

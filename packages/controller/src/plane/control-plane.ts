@@ -53,7 +53,9 @@ import type {
   SwitchStatus,
   Verdict,
   TrafficStatus,
+  VmAudit,
   VmId,
+  VmObservation,
   VmTraffic,
   WaitReason,
   Slowdown,
@@ -217,8 +219,10 @@ export interface FailoverPlane {
   status(): FailoverStatus;
   /** Like `status`, but first waits a few seconds for restart plans that match the present cluster. */
   checkedStatus(): Promise<FailoverStatus>;
-  /** Returns the VMs that ran when their host last answered, or that start with their host. */
-  expectedVms(): readonly LastSeenVm[];
+  /** Compares what runs with what should run. Without a controller, finds only doubled VMs and shared disks. */
+  audit(signal: AbortSignal): Promise<VmAudit>;
+  /** Returns the VMs that should be on a host which no longer has them. They can start from their stored definitions. */
+  missingVms(): Promise<readonly VmObservation[]>;
   /** Returns the VMs that did not get libvirt's autostart back before their host left the inventory. */
   lostAutostarts(): readonly LastSeenVm[];
   powerProblems(): readonly { readonly host: HostName; readonly why: string }[];
@@ -241,7 +245,7 @@ export interface FailoverPlane {
    */
   retry(vms: readonly string[], despiteAutostart: boolean, actor: string): Promise<FailoverStatus>;
   /**
-   * Cancels the restart of a VM. @param vm name or UUID. @throws vm.unknown, vm.ambiguous, vm.busy, vm.running,
+   * Cancels the restart of a VM, or accepts that it is off, has crashed or ran twice. @param vm name or UUID. @throws vm.unknown, vm.ambiguous, vm.busy, vm.running,
    * store.failed.
    */
   cancel(vm: string, actor: string): Promise<FailoverStatus>;

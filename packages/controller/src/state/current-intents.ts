@@ -12,6 +12,7 @@ import type {
   HostLease,
   HostName,
   HostStandby,
+  HostVmStarters,
   HostWitnesses,
   NetworkLoss,
   PowerTrust,
@@ -42,6 +43,7 @@ export class CurrentIntents implements OperatorIntents {
   readonly addresses: HostParts<HostAddresses>;
   readonly witnesses: HostParts<HostWitnesses>;
   readonly diskPauses: HostParts<HostDiskPauses>;
+  readonly starters: HostParts<HostVmStarters>;
   readonly #store: Intents;
   #automation: Automation = { paused: false };
 
@@ -78,6 +80,7 @@ export class CurrentIntents implements OperatorIntents {
     this.addresses = this.hosts.parts("addresses");
     this.witnesses = this.hosts.parts("witnesses");
     this.diskPauses = this.hosts.parts("diskPauses");
+    this.starters = this.hosts.parts("starters");
   }
 
   async load(): Promise<void> {

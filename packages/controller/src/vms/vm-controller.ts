@@ -3,12 +3,13 @@
  *
  * Invariants:
  * - A VM starts only if no host runs it and no silent host may run it.
+ * - No start or resume gives a disk a second writer.
  * - If a definition moves to another host, it is removed from the old host before the VM starts.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
 import { otherRunningCopy, startPlaceOf } from "@trunkline/scheduler";
 import type { Arrival, StartAnswer } from "@trunkline/scheduler";
-import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, holdsMemory, messageOf } from "@trunkline/model";
 import type {
   ConsoleKind,
   DiskMoveRequest,
@@ -58,6 +59,8 @@ import { tryRead } from "../concurrency/try-read.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { PlacementTracker } from "./placement-tracker.ts";
 import { checkDisksOfStart } from "./start-disks.ts";
+import type { StartOnHost } from "./start-disks.ts";
+import { secondWriterError } from "../failover/audit/start-guard.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
@@ -84,6 +87,9 @@ export interface VmControllerOptions {
     | "isOffNow"
     | "whyHeld"
     | "startedByHand"
+    | "guard"
+    | "missingVms"
+    | "requestStop"
   >;
   readonly second: SecondDefinitions;
   readonly wakeFor: WakeFor;
@@ -107,6 +113,10 @@ export class VmController implements VmPlane {
       (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : []));
     const lostWith = (vm: VmId): HostName | undefined => failover.mayBeLostWith(vm);
     this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, bringAutostart);
+  }
+
+  get imagesChanged(): DefinitionBackup["imagesChanged"] {
+    return this.#definitions.imagesChanged;
   }
 
   watchAddresses(signal: AbortSignal): void {
@@ -219,8 +229,13 @@ export class VmController implements VmPlane {
     this.#refuseManaged(vm, "its power");
     if (host !== undefined) world.hypervisor(host);
     await cluster.preparePlacement();
-    const seen = await this.#withoutOldCopies(vm, snapshot());
-    const stranded = this.#strandedCopy(vm, seen);
+    const missing = await this.#missingCopy(vm);
+    const others = (): readonly VmObservation[] => snapshot().vms.filter((copy) => copy.id !== vm || holdsMemory(copy));
+    const seen =
+      missing === undefined
+        ? await this.#withoutOldCopies(vm, snapshot())
+        : { ...snapshot(), vms: [...others(), missing] };
+    const stranded = missing ?? this.#strandedCopy(vm, seen);
     const definition =
       stranded ?? seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
     const parts =
@@ -248,6 +263,7 @@ export class VmController implements VmPlane {
         const described = stranded === undefined ? parts?.current : (await store.definitions.find(vm))?.description;
         const start = described && { world, snapshot: seen, vm: described, host: answer.plan.host };
         const ofDisks = start === undefined ? [] : await checkDisksOfStart(start, signal);
+        if (start !== undefined) await this.#refuseSecondWriter(start, signal);
         const warnings = [...ofDisks, ...this.#options.failover.warningsOfStart(vm)];
         return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
       }
@@ -298,6 +314,33 @@ export class VmController implements VmPlane {
     throw new TrunklineError("console.none", `${name} has no ${what}`);
   }
 
+  async #refuseSecondWriter({ vm, host }: StartOnHost, signal: AbortSignal): Promise<void> {
+    const { guard } = this.#options.failover;
+    const writer = await guard.writerOn(host, vm, signal);
+    const why = await guard.whyNot(writer, signal);
+    if (why !== null) throw secondWriterError(writer, why);
+  }
+
+  /** Checks the disks once more, because another start may have taken one since the plan. */
+  async #asOnlyWriter(
+    { id, host }: Pick<VmObservation, "id" | "host">,
+    act: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, failover } = this.#options;
+    const description = await world.hypervisor(host).describeVm(id, signal);
+    if (description === undefined) throw new TrunklineError("vm.unknown", `${host} no longer has the VM ${id}`);
+    await failover.guard.allow(await failover.guard.writerOn(host, description, signal), act, signal);
+  }
+
+  /** Returns the last observation of a VM that its host has lost. */
+  async #missingCopy(vm: VmId): Promise<VmObservation | undefined> {
+    const { failover, snapshot } = this.#options;
+    const missing = (await failover.missingVms()).find(({ id }) => id === vm);
+    const isBack = snapshot().vms.some(({ id, host }) => id === vm && host === missing?.host);
+    return isBack ? undefined : missing;
+  }
+
   #refuseManaged(vm: VmId, what: string): void {
     for (const cluster of this.#options.world.managedClusters?.() ?? []) {
       const found = cluster.reading?.vms.find(({ id }) => id === vm);
@@ -328,11 +371,12 @@ export class VmController implements VmPlane {
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
     const plan = await this.planStart(vm, host, signal, this.#options.wakeFor);
-    const stranded = snapshot().vms.find(
+    const onFailedHost = snapshot().vms.find(
       ({ id, host: home, isLastSeen }) => id === vm && home === plan.definitionFrom && isLastSeen,
     );
-    if (stranded !== undefined && !(await failover.isOffNow(stranded.host, signal)))
-      throw refusalOf({ kind: "doubt", name: plan.name, hosts: [stranded.host] }, vm);
+    if (onFailedHost !== undefined && !(await failover.isOffNow(onFailedHost.host, signal)))
+      throw refusalOf({ kind: "doubt", name: plan.name, hosts: [onFailedHost.host] }, vm);
+    const stranded = onFailedHost ?? (await this.#missingCopy(vm));
     const kept = await this.#backupElsewhere(plan, stranded !== undefined, signal);
     if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
     else if (plan.definitionFrom !== null) {
@@ -342,7 +386,8 @@ export class VmController implements VmPlane {
       await moveDefinitionWithFiles(world, [plan.definitionFrom, plan.host], { id: vm, name: plan.name }, signal);
       if (stored?.isAutostarted === true) await world.hypervisor(plan.host).setAutostart(vm, true, signal);
     }
-    await world.hypervisor(plan.host).start(vm, signal);
+    const start = async (): Promise<void> => await world.hypervisor(plan.host).start(vm, signal);
+    await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
     if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
     const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
     const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why, ...warned } as const;
@@ -396,7 +441,7 @@ export class VmController implements VmPlane {
         "vm.busy",
         `${copy.name} was paused by a migration, so it may have run on another host since then`,
       );
-    await hypervisor.resume(vm, signal);
+    await this.#asOnlyWriter(copy, async () => await hypervisor.resume(vm, signal), signal);
     return await this.#after({ vm, name: copy.name, host: copy.host, action: "resume" }, copy.host);
   }
 
@@ -416,11 +461,12 @@ export class VmController implements VmPlane {
         `${name} has no stored definition, so it would be deleted when it stops`,
       );
     const hypervisor = this.#options.world.hypervisor(host);
-    if (action === "shutdown") await hypervisor.shutDown(vm, signal);
+    const { failover } = this.#options;
+    if (action === "shutdown") await failover.requestStop(vm, async () => await hypervisor.shutDown(vm, signal));
     else if (action === "reboot") await hypervisor.reboot(vm, signal);
     else if (action === "reset") await resetOn(hypervisor, vm, signal);
     else if (action === "suspend") await suspendOn(hypervisor, vm, signal);
-    else await hypervisor.powerOff(vm, signal);
+    else await failover.requestStop(vm, async () => await hypervisor.powerOff(vm, signal));
     return await this.#after({ vm, name, host, action }, host);
   }
 
@@ -439,7 +485,7 @@ export class VmController implements VmPlane {
     const disk = this.#options.diskMoveOf(vm);
     if (disk !== undefined)
       throw new TrunklineError("vm.busy", `${disk.disk} of ${disk.vmName} is being moved to ${disk.to}`, {
-        hint: `Wait until this ends, or cancel it with: trunkline migration cancel ${disk.id}`,
+        hint: `Wait until this ends, or cancel it with: ${commandLine(["trunkline", "migration", "cancel", disk.id])}`,
       });
     if (this.#busy.has(vm)) throw new TrunklineError("vm.busy", `the VM ${vm} is being started or stopped`);
     this.#busy.add(vm);

@@ -9,9 +9,34 @@ export const alarmTable = [
     when: "the network did not reach a running VM after its last migration; a [manager's](managers.md#alarms) VM runs on a host that lacks its network or VLAN",
   },
   {
+    kind: "vm-runs-twice",
+    severity: "critical",
+    when: "one VM [runs on several hosts](failover.md#two-copies-or-two-writers) outside a migration",
+  },
+  {
+    kind: "disk-two-writers",
+    severity: "critical",
+    when: "several VMs write to a disk that is not shareable. Only a warning if their hosts cannot prove whether it is one disk",
+  },
+  {
+    kind: "vm-ran-twice",
+    severity: "critical",
+    when: "Trunkline has ended the stale copy of a restarted VM, whose disks may be damaged",
+  },
+  {
     kind: "vm-crashed",
     severity: "critical",
-    when: "the guest of a VM has crashed, and libvirt keeps the VM in the state `crashed`",
+    when: "the QEMU of a VM [was killed](failover.md#vms-that-stop), or its guest has crashed. A warning for an hour after the crash if the VM runs again",
+  },
+  {
+    kind: "vm-down",
+    severity: "critical",
+    when: "a VM has [stopped](failover.md#vms-that-stop) with its host or for an unknown reason, or a broken migration has left it paused",
+  },
+  {
+    kind: "vm-missing",
+    severity: "warning",
+    when: "a host has returned without its stopped VMs, as after a new installation",
   },
   {
     kind: "vm-not-restarted",
@@ -36,7 +61,7 @@ export const alarmTable = [
   {
     kind: "vm-defined-twice",
     severity: "warning",
-    when: "a second host has a definition of the VM, which may be old and name another disk; critical if that host would start it when it boots",
+    when: "a second host has a definition of the VM, which may be old and name another disk; critical if that host would start it when it boots, or has its saved memory",
   },
   {
     kind: "store-failed",
@@ -46,7 +71,7 @@ export const alarmTable = [
   {
     kind: "host-silent",
     severity: "critical",
-    when: "a host is unreachable, except in standby or while it reboots for an update. Only a warning if no VM ran there",
+    when: "a host is unreachable, except in standby or while it reboots for an update. Only a warning if no VM ran there until then",
   },
   {
     kind: "host-cut-off",

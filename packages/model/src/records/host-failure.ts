@@ -84,6 +84,11 @@ const vmRestart = record("VmRestart", {
     .optional()
     .describe("A user makes sure that the failed host does not start the VM as well when it returns."),
   afterBoot: z.boolean().optional().describe("The VM starts because its host has booted. Absent: no."),
+  afterCrash: z.boolean().optional().describe("The VM starts because it was killed or has crashed. Absent: no."),
+  isRetried: z
+    .boolean()
+    .optional()
+    .describe("A user has asked for the restart, so it does not wait for a host that has shut down. Absent: no."),
   notBefore: timestamp.nullable(),
   why: z.string().nullable(),
 });

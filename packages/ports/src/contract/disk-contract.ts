@@ -46,6 +46,8 @@ export const diskContract: readonly DiskClause[] = [
       await host.resume(vm, never);
       const paths = (await host.activeImages(never)).get(vm);
       demand(paths?.includes(to.path) === true, "the new image is active");
+      const open = (await host.openDisks([vm], never)).get(vm)?.find((disk) => disk.target === target)?.backing;
+      demandEqual(open !== undefined && "path" in open ? open.path : open, to.path, "the open disk");
     },
   },
   {

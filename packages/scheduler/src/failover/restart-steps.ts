@@ -47,6 +47,8 @@ export interface RestartStatus {
    */
   readonly outcome: "under-way" | "unknown" | Pick<RestartTry, "why" | "isLocked">;
   readonly startsAfter: readonly string[];
+  /** Why the VM does not start on another host yet, although its host is off. Absent or null: no reason. */
+  readonly awaitsHome?: string | null;
   readonly place: HostName | null;
   readonly placeWhy: string;
 }
@@ -92,7 +94,7 @@ export function nextRestartStep(restart: VmRestart, status: RestartStatus): Rest
 export function retriedRestart(restart: VmRestart, at: string, despiteAutostart: boolean): VmRestart {
   const { phase } = restart;
   if (phase !== "lost" && phase !== "given-up" && !(phase === "held" && despiteAutostart)) return restart;
-  const again = { ...inPhase(restart, "lost", at, null), tries: [], notBefore: null };
+  const again = { ...inPhase(restart, "lost", at, null), tries: [], notBefore: null, isRetried: true };
   return despiteAutostart ? { ...again, despiteAutostart } : again;
 }
 
@@ -122,12 +124,17 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   const obstacle = home === "answers" ? (status.homeObstacle ?? null) : status.obstacle;
   if (obstacle !== null) return rest(inPhase(restart, "held", at, obstacle));
   if (!cannotRun(home)) return rest(lost(restart, at, unprovenText(restart, home)));
+  if (home === "off" && typeof status.awaitsHome === "string") return rest(lost(restart, at, status.awaitsHome));
+  if (restart.afterCrash === true && home === "answers" && restart.tries.length >= limits.startsAfterCrash)
+    return rest(givenUp(restart, at));
   if (restart.notBefore !== null && at < restart.notBefore) return rest(restart);
   if (spentHosts(restart).length >= limits.startHosts) return rest(givenUp(restart, at));
   if (status.startsAfter.length > 0) return rest(lost(restart, at, `it starts after ${status.startsAfter.join(", ")}`));
   if (place === null) return rest(lost(restart, at, status.placeWhy));
   const starting = { ...inPhase(restart, "starting", at, status.placeWhy), target: place, notBefore: null };
-  return { restart: starting, starts: true };
+  // After a crash, the VM's own host has an old definition only once the VM starts elsewhere.
+  const oldCopies = place === restart.from ? restart.oldCopies : withHost(restart.oldCopies, restart.from);
+  return { restart: { ...starting, oldCopies }, starts: true };
 }
 
 function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {

@@ -1,5 +1,5 @@
 /** Decides whether the VMs of a failed host would restart without a user. Pure. */
-import { badVerdict, countText, goodVerdict, listText, notChecked } from "@trunkline/model";
+import { badVerdict, countText, goodVerdict, listText, noFindings, notChecked } from "@trunkline/model";
 import type {
   FailoverAutomation,
   FailoverPlan,
@@ -8,6 +8,7 @@ import type {
   Snapshot,
   UnprotectedVm,
   Verdict,
+  VmAudit,
   VmRestart,
 } from "@trunkline/model";
 import { hostsWithUnknownVms } from "./reserve.ts";
@@ -23,17 +24,25 @@ export interface FailoverDryRun {
   readonly unprotected: readonly UnprotectedVm[];
   /** Why the plans do not prove that all other VMs would restart. null: they do. */
   readonly doubt: string | null;
+  /** A limit that does not concern sudden failures. Absent or null: none. */
+  readonly caveat?: string | null;
 }
 
 interface ClusterFacts extends ProtectionFacts, FailoverDryRun {
   readonly restarts: readonly VmRestart[];
   readonly storeProblem: string | undefined;
+  /** Absent: nothing was found. */
+  readonly audit?: VmAudit;
 }
 
 const isOff = "failover is off, so the VMs of a failed host stay off";
 
 export function protectionVerdict(facts: ClusterFacts): Verdict {
   const { automation, snapshot, protection, storeProblem, unprotected, doubt } = facts;
+  const { doubled, sharedDisks, down: stopped } = facts.audit ?? noFindings;
+  if (doubled.length > 0) return badVerdict(`more than one copy of ${namesOf(doubled)} runs`);
+  const [shared] = sharedDisks.toSorted((one, other) => Number(other.isProven) - Number(one.isProven));
+  if (shared?.isProven === true) return badVerdict(`${namesOf(shared.writers)} write to one disk`);
   if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
   if (automation === "off") return badVerdict(isOff);
   if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
@@ -60,6 +69,11 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
   const down = facts.restarts.filter(({ phase }) => phase !== "running");
   const stuck = down.filter(({ phase }) => phase === "held" || phase === "given-up");
   if (stuck.length > 0) return badVerdict(`${namesOf(stuck)} did not restart`);
+  const left = stopped.filter(
+    ({ vm, cause }) => cause !== "silent" && cause !== "lost-definition" && !down.some((restart) => restart.vm === vm),
+  );
+  if (left.length > 0) return badVerdict(`${namesOf(left)} stopped without a plan and did not restart`);
+  if (shared !== undefined) return notChecked(`${namesOf(shared.writers)} may write to one disk`);
   if (down.length > 0) return notChecked(`${namesOf(down)} must restart first`);
   const halfBlind = protection.find(({ host, witnessProblem }) => witnessProblem !== undefined && up.has(host));
   if (halfBlind !== undefined)
@@ -68,7 +82,10 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
     isFencingUntested === true && up.has(host) ? host : [],
   );
   if (untested.length > 0) return notChecked(`the other hosts have not pinged ${listText(untested)} yet`);
-  return doubt === null ? goodVerdict("a failover starts automatically") : notChecked(doubt);
+  if (doubt !== null) return notChecked(doubt);
+  return goodVerdict(
+    `a failover starts automatically${typeof facts.caveat === "string" ? `; but ${facts.caveat}` : ""}`,
+  );
 }
 
 const namesOf = (vms: readonly { readonly name: string }[]): string => listText(vms.map(({ name }) => name));

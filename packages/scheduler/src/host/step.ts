@@ -34,7 +34,8 @@ export type RecordPart =
   | "boot"
   | "addresses"
   | "witnesses"
-  | "diskPauses";
+  | "diskPauses"
+  | "starters";
 
 /** Replaces a part of the record, and the hold that depends on the part. */
 export function withPart<Part extends RecordPart>(

@@ -217,15 +217,21 @@ function updatePart({ run, host, phase, state, why }: EventOf<"host-update">): P
   };
 }
 
-function restartPart({ vm, vmName, from, phase, target, why }: EventOf<"vm-restart">): Part | undefined {
-  const common = { title: "Restart after host failure", object: vmObject(vm, vmName), ...byTrunkline };
+function restartPart({ vm, vmName, from, phase, target, why, afterCrash }: EventOf<"vm-restart">): Part | undefined {
+  const title = afterCrash === true ? "Restart after crash" : "Restart after host failure";
+  const common = { title, object: vmObject(vm, vmName), ...byTrunkline };
   switch (phase) {
     case "lost":
     case "starting":
       return undefined;
     case "running":
       if (target === from)
-        return { ...common, title: "Start after boot of host", state: "completed", result: `On ${from}` };
+        return {
+          ...common,
+          ...(afterCrash !== true && { title: "Start after boot of host" }),
+          state: "completed",
+          result: `On ${from}`,
+        };
       return { ...common, state: "completed", result: `From ${from} on ${target ?? "another host"}` };
     case "held":
     case "given-up":

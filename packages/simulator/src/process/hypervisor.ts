@@ -12,6 +12,7 @@ import type {
   VirtualNetwork,
   VmCheckpoint,
   VmDescription,
+  VmDisk,
   VmId,
   VmSnapshot,
   VmSummary,
@@ -353,6 +354,13 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
       { name: "facts", doing: "list the images of its running VMs", signal },
       (host) =>
         new Map([...host.copies].map(([id, { disks }]) => [id, [...disks.values()].map(({ ref }) => ref.path)])),
+    );
+  }
+
+  async openDisks(vms: readonly VmId[], signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly VmDisk[]>> {
+    return await this.#ask(
+      { name: "facts", doing: "list the open disks of its VMs", signal },
+      (host) => new Map(vms.filter((vm) => host.copies.has(vm)).map((vm) => [vm, describe(host, vm)?.disks ?? []])),
     );
   }
 

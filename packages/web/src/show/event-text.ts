@@ -126,7 +126,8 @@ export function eventText(event: ClusterEvent): EventText {
       const why = event.why === null ? "" : `: ${event.why}`;
       const where = event.target === null ? "" : ` on ${event.target}`;
       const tone = event.phase === "running" ? "good" : event.phase === "starting" ? "plain" : "bad";
-      const text = `Restart of ${event.vmName} after the failure of ${event.from}: ${restartTexts[event.phase]}${where}${why}`;
+      const cause = event.afterCrash === true ? `its crash on ${event.from}` : `the failure of ${event.from}`;
+      const text = `Restart of ${event.vmName} after ${cause}: ${restartTexts[event.phase]}${where}${why}`;
       return { text, tone, page: vmPage(event.vm) };
     }
     case "alarm":

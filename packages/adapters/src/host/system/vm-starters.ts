@@ -34,11 +34,12 @@ const guestsScript = [
   "root=$1; used=;",
   'if [ -d "$root/run/systemd/system" ]; then',
   "state=$(systemctl show libvirt-guests.service -p UnitFileState -p ActiveState) || exit 1;",
-  'echo "$state" | grep -Eq "=(enabled|active|activating|deactivating|reloading)" && used=yes;',
-  'else for sign in "$root"/etc/rc?.d/S*libvirt-guests "$root"/etc/runlevels/*/libvirt-guests',
-  '"$root"/var/lock/libvirt-guests "$root"/var/lock/subsys/libvirt-guests "$root"/var/lib/libvirt/libvirt-guests;',
-  'do [ -e "$sign" ] && used=yes; done; fi;',
-  '[ -n "$used" ] || exit 0; echo used;',
+  'echo "$state" | grep -Eq "=(enabled|active|activating|deactivating|reloading)" && used=service;',
+  'else for sign in "$root"/var/lock/libvirt-guests "$root"/var/lock/subsys/libvirt-guests',
+  '"$root"/var/lib/libvirt/libvirt-guests; do [ -e "$sign" ] && used=by-hand; done;',
+  'for link in "$root"/etc/rc?.d/S*libvirt-guests "$root"/etc/runlevels/*/libvirt-guests;',
+  'do [ -e "$link" ] && used=service; done; fi;',
+  '[ -n "$used" ] || exit 0; echo "$used";',
   "for file in /usr/lib/libvirt/libvirt-guests.sh /usr/lib64/libvirt/libvirt-guests.sh /usr/libexec/libvirt-guests.sh",
   "/usr/libexec/libvirt/libvirt-guests.sh /etc/default/libvirt-guests /etc/sysconfig/libvirt-guests /etc/conf.d/libvirt-guests;",
   'do [ -e "$root$file" ] || continue; echo "== $file";',
@@ -48,7 +49,8 @@ const guestsScript = [
 /** libvirt's default is `start`, but Debian and Ubuntu change the script. A configuration file overrides the default. */
 function guestsIn(stdout: string): Starters {
   const [use, ...sections] = stdout.split(/^== /m).map(linesIn);
-  if (use?.includes("used") !== true) return known([]);
+  const isByHand = use?.includes("by-hand") === true;
+  if (!isByHand && use?.includes("service") !== true) return known([]);
   const script = sections.find(([path]) => path?.endsWith(".sh")) ?? [];
   const [, folder] = /(?:^initconfdir="?\/etc|sysconfdir"?)\/([\w.]+)/m.exec(script.join("\n")) ?? [];
   if (folder === undefined) return unknown("libvirt-guests is in use, but its script was not found");
@@ -58,7 +60,7 @@ function guestsIn(stdout: string): Starters {
   const [, , onBoot] = /^\s*(?:export\s+)?ON_BOOT=(["']?)(\w*)\1\s*;?(?:\s+#.*|\s*)$/.exec(last) ?? [];
   if (onBoot === undefined) return unknown(`ON_BOOT in ${file} is not a plain value`);
   const fix = `Set ON_BOOT=ignore and ON_SHUTDOWN=shutdown in ${file}`;
-  return known(onBoot === "start" ? [{ name: "libvirt-guests", fix }] : []);
+  return known(onBoot === "start" ? [{ name: "libvirt-guests", fix, ...(isByHand && { isByHand }) }] : []);
 }
 
 const qemuConfig = "/etc/libvirt/qemu.conf";

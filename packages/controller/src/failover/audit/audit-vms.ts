@@ -1,0 +1,118 @@
+/**
+ * Compares what runs with what should run. Pure.
+ *
+ * 1. Every VM that should run runs exactly once.
+ * 2. Every writable disk has one writer, unless it is shareable.
+ * 3. Every stop has a reason.
+ */
+import { grouped, holdsMemory } from "@trunkline/model";
+import type {
+  DoubledVm,
+  DownVm,
+  HostName,
+  HostReach,
+  LastSeenVm,
+  MoveRequest,
+  PowerReason,
+  Snapshot,
+  VmAudit,
+  VmId,
+  VmObservation,
+  VmRestart,
+} from "@trunkline/model";
+import { isLeftByMove, ran } from "../stops.ts";
+import { sharedDisks } from "./disk-writers.ts";
+import type { WrittenDisk } from "./disk-writers.ts";
+
+export interface AuditFacts {
+  readonly snapshot: Pick<Snapshot, "hosts" | "vms">;
+  readonly records: readonly LastSeenVm[];
+  readonly restarts: readonly VmRestart[];
+  /** Migrations of Trunkline that have begun and are not settled. */
+  readonly moves: readonly Pick<MoveRequest, "vm" | "source" | "target">[];
+  /** Undefined if the disks have not been read yet. */
+  readonly disksOf: (copy: VmObservation) => readonly WrittenDisk[] | undefined;
+  readonly isOffByOrder: (host: HostName) => boolean;
+}
+
+export function auditVms(facts: AuditFacts): VmAudit {
+  const { snapshot, records, disksOf } = facts;
+  const copies = grouped(
+    snapshot.vms.filter((vm) => holdsMemory(vm) && !vm.isLastSeen),
+    ({ id }) => id,
+  );
+  const writers = [...copies.values()].flat().flatMap((copy) => {
+    const disks = mayWrite(copy) ? disksOf(copy) : undefined;
+    return disks === undefined ? [] : [{ vm: copy.id, name: copy.name, host: copy.host, disks }];
+  });
+  return {
+    doubled: doubledVms(copies, facts),
+    sharedDisks: sharedDisks(writers),
+    down: downVms(copies, facts),
+    damaged: records.filter(({ crashes, endedCopy }) => crashes !== undefined || endedCopy !== undefined),
+  };
+}
+
+type Copies = ReadonlyMap<VmId, readonly VmObservation[]>;
+
+/** Reasons of a paused copy that waits for its memory or has handed it over. */
+const inTransit: ReadonlySet<PowerReason> = new Set(["migration", "starting-up", "postcopy", "postcopy-failed"]);
+
+/** True if the guest runs, or would write to its disks after a simple resume. */
+const mayWrite = ({ power, reason }: VmObservation): boolean =>
+  power === "running" || (power === "paused" && !inTransit.has(reason));
+
+function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly DoubledVm[] {
+  return [...copies].flatMap(([vm, all]) => {
+    const active = all.length < 2 ? [] : all.filter(mayWrite);
+    const move = active.length === 2 ? moves.find((one) => one.vm === vm) : undefined;
+    // The source of a paused VM keeps its reason until the migration is confirmed.
+    const isMigrating =
+      move !== undefined &&
+      active.some(({ host, power }) => host === move.source && power === "paused") &&
+      active.some(({ host }) => host === move.target);
+    const [first, second] = active;
+    if (first === undefined || second === undefined || isMigrating) return [];
+    const hosts = active.map(({ host }) => host);
+    const recorded = records.find(({ id }) => id === vm)?.host;
+    return [{ vm, name: first.name, hosts, firstHost: hosts.find((host) => host === recorded) }];
+  });
+}
+
+function downVms(copies: Copies, { snapshot, records, restarts, moves, isOffByOrder }: AuditFacts): readonly DownVm[] {
+  const reaches = new Map(snapshot.hosts.map(({ name, reach }) => [name, reach]));
+  const waiting = new Map(restarts.flatMap((restart) => (restart.phase === "running" ? [] : [[restart.vm, restart]])));
+  const moving = new Set(moves.map(({ vm }) => vm));
+  return records.flatMap((record): readonly DownVm[] => {
+    const { id: vm, name, host } = record;
+    const reach = reaches.get(host);
+    const active = copies.get(vm) ?? [];
+    if (reach === undefined || active.some((copy) => mayWrite(copy) || copy.power === "crashed")) return [];
+    // Both copies of a migration are paused during its switchover.
+    const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
+    const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
+    const found = causeOf(record, { silence: isSilent ? reach : undefined, isLeft, restart: waiting.get(vm) });
+    if (found === undefined) return [];
+    return [{ vm, name, host, ...found, isMissing: record.isMissing === true, crashes: record.crashes?.length ?? 0 }];
+  });
+}
+
+interface Circumstances {
+  readonly silence: Extract<HostReach, { readonly kind: "unreachable" }> | undefined;
+  /** The only copy of the VM was paused by a migration that has ended. */
+  readonly isLeft: boolean;
+  readonly restart: VmRestart | undefined;
+}
+
+function causeOf(
+  record: LastSeenVm,
+  { silence, isLeft, restart }: Circumstances,
+): Pick<DownVm, "cause" | "since"> | undefined {
+  const { stop } = record;
+  if (stop?.cause === "crash" || stop?.cause === "unknown") return { cause: stop.cause, since: stop.at };
+  if (silence !== undefined && (ran(record) || stop !== undefined)) return { cause: "silent", since: silence.since };
+  if (stop?.cause === "host") return { cause: "host", since: stop.at };
+  if (restart !== undefined) return { cause: "host", since: restart.tries[0]?.at ?? restart.since };
+  if (isLeft) return { cause: "migration", since: null };
+  return record.isMissing === true ? { cause: "lost-definition", since: null } : undefined;
+}

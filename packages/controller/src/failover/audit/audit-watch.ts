@@ -1,0 +1,145 @@
+/**
+ * Keeps the result of the audit current. Hosts are surveyed at different times, so a migration can look like two copies.
+ * Such a finding therefore counts only if the hosts report it again.
+ */
+import { messageOf, noFindings } from "@trunkline/model";
+import type { DoubledVm, HostName, SharedDisk, Snapshot, VmAudit } from "@trunkline/model";
+import { repeat } from "@trunkline/ports";
+import { withOwnSignal } from "../../concurrency/own-signal.ts";
+import { Signal } from "../../concurrency/signal.ts";
+import type { FailoverOptions } from "../failover-options.ts";
+import type { LastSeenTracker } from "../last-seen-tracker.ts";
+import { auditVms } from "./audit-vms.ts";
+import { keyOfShared } from "./disk-writers.ts";
+import type { Copy, OpenDisks } from "./open-disks.ts";
+
+const limits = {
+  auditPollMs: 1_000,
+  /** Time for which a VM may be paused by the switchover of another program's migration. */
+  switchoverMs: 20_000,
+} as const;
+
+export interface AuditWatchOptions extends FailoverOptions {
+  readonly seen: LastSeenTracker;
+  readonly disks: OpenDisks;
+}
+
+export class AuditWatch {
+  /** Emitted when a VM gets a finding that needs a person at once. */
+  readonly worsened = new Signal<void>();
+  readonly #options: AuditWatchOptions;
+  #last: { readonly state: string; readonly audit: VmAudit } | undefined;
+  /** Findings about copies and disks that the hosts have reported twice. */
+  readonly #confirmed = new Set<string>();
+  readonly #leftSinceMs = new Map<string, number>();
+  #urgent: ReadonlySet<string> = new Set();
+  #confirming: Promise<void> | undefined;
+
+  constructor(options: AuditWatchOptions) {
+    this.#options = options;
+  }
+
+  current(): VmAudit {
+    const { doubled, sharedDisks, down, damaged } = this.#last === undefined ? noFindings : this.#audit();
+    const nowMs = this.#options.world.clock.nowMs();
+    return {
+      doubled: doubled.filter((one) => this.#confirmed.has(keyOfDoubled(one))),
+      sharedDisks: sharedDisks.filter((one) => this.#confirmed.has(keyOfShared(one))),
+      down: down.filter(
+        ({ vm, cause }) => cause !== "migration" || nowMs - (this.#leftSinceMs.get(vm) ?? nowMs) >= limits.switchoverMs,
+      ),
+      damaged,
+    };
+  }
+
+  /** Audits the cluster once, for a process that does not watch it. */
+  async check(signal: AbortSignal): Promise<VmAudit> {
+    const { disks, snapshot } = this.#options;
+    this.#audit();
+    await disks.read(snapshot().hosts, signal);
+    await this.#confirm(signal);
+    return this.current();
+  }
+
+  async watch(signal: AbortSignal): Promise<void> {
+    const { world, log, disks, snapshot } = this.#options;
+    const onError = (error: unknown): void => log.warn(`could not audit the VMs: ${messageOf(error)}`);
+    // Questions run in the background, so that a slow host delays no finding about the others.
+    const poll = (): void => {
+      this.#note(this.#audit());
+      withOwnSignal(signal, async (own) => await disks.read(snapshot().hosts, own)).catch(() => undefined);
+      this.#confirming ??= this.#confirm(signal)
+        .catch(onError)
+        .finally(() => {
+          this.#confirming = undefined;
+        });
+    };
+    await repeat(poll, { clock: world.clock, signal, pauseMs: limits.auditPollMs, onError });
+  }
+
+  #note({ doubled, sharedDisks, down }: VmAudit): void {
+    const keys = new Set([...doubled.map(keyOfDoubled), ...sharedDisks.map(keyOfShared)]);
+    for (const key of this.#confirmed) if (!keys.has(key)) this.#confirmed.delete(key);
+    const left = new Set<string>(down.flatMap(({ vm, cause }) => (cause === "migration" ? [vm] : [])));
+    for (const vm of this.#leftSinceMs.keys()) if (!left.has(vm)) this.#leftSinceMs.delete(vm);
+    for (const vm of left) if (!this.#leftSinceMs.has(vm)) this.#leftSinceMs.set(vm, this.#options.world.clock.nowMs());
+    const before = this.#urgent;
+    this.#urgent = urgentIn(this.current());
+    if ([...this.#urgent].some((key) => !before.has(key))) this.worsened.emit();
+  }
+
+  async #confirm(signal: AbortSignal): Promise<void> {
+    const { disks, snapshot, refreshHosts } = this.#options;
+    const suspects = [...copiesOf(this.#audit())].filter(([key]) => !this.#confirmed.has(key));
+    if (suspects.length === 0) return;
+    const copies = suspects.flatMap(([, some]) => some);
+    const hosts = new Set<HostName>(copies.map(({ host }) => host));
+    for (const { id, host } of copies) disks.outdate(host, id);
+    const asked = snapshot().hosts.filter(({ name }) => hosts.has(name));
+    await Promise.all([refreshHosts([...hosts]), withOwnSignal(signal, async (own) => await disks.read(asked, own))]);
+    const again = copiesOf(this.#audit());
+    for (const [key] of suspects) if (again.has(key)) this.#confirmed.add(key);
+  }
+
+  /** Returns the previous result if nothing has changed, because most surveys change only the load. */
+  #audit(): VmAudit {
+    const { seen, disks, intents, moves, isOffByOrder } = this.#options;
+    const snapshot = this.#options.snapshot();
+    const [restarts, admitted] = [intents.restarts.all(), moves.unfinished.admitted()];
+    disks.follow(snapshot.vms);
+    const state = JSON.stringify([
+      [seen.version, disks.version],
+      reachesOf(snapshot, isOffByOrder),
+      restarts.map(({ vm, phase }) => [vm, phase]),
+      admitted.map(({ id }) => id),
+    ]);
+    if (this.#last?.state === state) return this.#last.audit;
+    const disksOf = (copy: Copy): ReturnType<OpenDisks["of"]> => disks.of(copy);
+    const audit = auditVms({ snapshot, records: seen.all(), restarts, moves: admitted, disksOf, isOffByOrder });
+    this.#last = { state, audit };
+    return audit;
+  }
+}
+
+const reachesOf = ({ hosts }: Snapshot, isOffByOrder: (host: HostName) => boolean): readonly string[] =>
+  hosts.map(({ name, reach }) => `${name} ${reach.kind} ${reach.kind === "unreachable" && isOffByOrder(name)}`);
+
+const keyOfDoubled = ({ vm }: DoubledVm): string => vm;
+
+/** Returns the copies behind each finding that needs a confirmation. */
+const copiesOf = ({ doubled, sharedDisks }: VmAudit): ReadonlyMap<string, readonly Copy[]> =>
+  new Map([
+    ...doubled.map((one) => [keyOfDoubled(one), one.hosts.map((host) => ({ id: one.vm, host }))] as const),
+    ...sharedDisks.map((one: SharedDisk) => {
+      const copies = one.writers.map(({ vm, host }) => ({ id: vm, host }));
+      return [keyOfShared(one), copies] as const;
+    }),
+  ]);
+
+const urgentIn = ({ doubled, sharedDisks, down, damaged }: VmAudit): ReadonlySet<string> =>
+  new Set([
+    ...doubled.map((one) => `twice ${one.vm}`),
+    ...sharedDisks.map((one) => `shared ${keyOfShared(one)}`),
+    ...down.flatMap(({ vm, cause, since }) => (cause === "crash" ? [`crash ${vm} ${since}`] : [])),
+    ...damaged.flatMap(({ id, endedCopy }) => (endedCopy === undefined ? [] : [`ended ${id} ${endedCopy.at}`])),
+  ]);

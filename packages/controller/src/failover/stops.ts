@@ -1,0 +1,145 @@
+/**
+ * Decides why a VM has stopped. Pure.
+ *
+ * A host that shuts down first shuts its guests down, which looks like their own decision. So an orderly stop counts as
+ * planned only after the host has stayed up for a while. Otherwise the stop belongs to the failure of the host.
+ */
+import { grouped } from "@trunkline/model";
+import type { HostName, HostObservation, LastSeenVm, PowerReason, VmId, VmStop, VmSummary } from "@trunkline/model";
+
+export const stopLimits = {
+  /** Time that a host without running VMs must stay up after the last orderly stop. */
+  emptyHostMs: 120_000,
+  /** The same time while other VMs run on the host. libvirt-guests waits 300 s for a guest that ignores the request. */
+  busyHostMs: 330_000,
+  /** Longest shutdown of a host. An orderly stop of this age is planned, even if other guests have stopped since. */
+  shutdownMs: 1_800_000,
+  /** Time in which a guest must follow a user's request. A later stop has another cause. */
+  requestMs: 600_000,
+  crashWindowMs: 3_600_000,
+  /** Automatic restarts of a VM within `crashWindowMs`. */
+  crashRestarts: 3,
+  /** Pause before such a restart. A host that kills its VMs because it shuts down is gone by then. */
+  crashPauseMs: 10_000,
+} as const;
+
+/** libvirt's event about the end of a VM. Unlike the VM's state, it also exists for a transient VM. */
+export interface HeardEnd {
+  readonly host: HostName;
+  readonly reason: PowerReason;
+  readonly at: string;
+}
+
+/** True for running and paused guests, because both have their memory on the host. */
+export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === "running" || power === "paused";
+
+export const isStartingUp = ({ power, reason }: Pick<VmSummary, "power" | "reason">): boolean =>
+  power === "paused" && reason === "starting-up";
+
+const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
+  shutdown: "orderly",
+  saved: "orderly",
+  crashed: "crash",
+  failed: "crash",
+  destroyed: "planned",
+  "migrated-away": "planned",
+};
+
+/** Returns what a record keeps when its VM is found to be off. */
+export function afterStop(before: LastSeenVm, { host, reason, at }: HeardEnd): Pick<LastSeenVm, "stop" | "crashes"> {
+  const { stop, crashes } = before;
+  // A start that fails leaves the VM as it was.
+  if (!ran(before) || isStartingUp(before) || stop !== undefined) return { stop, crashes };
+  if (before.stopRequestedAt !== undefined) return { stop: undefined, crashes };
+  const cause = causes[reason] ?? "unknown";
+  if (cause === "planned") return { stop: undefined, crashes };
+  if (cause !== "crash") return { stop: { cause, host, at }, crashes };
+  const recent = (crashes ?? []).filter((time) => msBetween(time, at) < stopLimits.crashWindowMs);
+  return { stop: { cause, host, at }, crashes: [...recent, at].slice(-(stopLimits.crashRestarts + 1)) };
+}
+
+export const stoppedBy = (before: LastSeenVm, end: HeardEnd): LastSeenVm => ({
+  ...before,
+  ...afterStop(before, end),
+  power: "shutoff",
+  reason: end.reason,
+  stopRequestedAt: undefined,
+});
+
+export interface StopFacts {
+  readonly records: readonly LastSeenVm[];
+  readonly hosts: readonly HostObservation[];
+  readonly ends: ReadonlyMap<VmId, HeardEnd>;
+  /** Hosts that may have booted since their VMs stopped. */
+  readonly failing: ReadonlySet<HostName>;
+  /** VMs that migrate or wait for a restart. */
+  readonly between: ReadonlySet<VmId>;
+  /** True while an operator or Trunkline takes the host down, so that every orderly stop is planned. */
+  readonly isTakenDown: (host: HostObservation) => boolean;
+}
+
+/** Returns the records that change with time, or by an event after which the host has not answered again. */
+export function settledStops({
+  records,
+  hosts,
+  ends,
+  failing,
+  between,
+  isTakenDown,
+}: StopFacts): readonly LastSeenVm[] {
+  const isOpen = (vm: LastSeenVm): boolean => isOrderly(vm) || vm.stopRequestedAt !== undefined || ends.has(vm.id);
+  if (!records.some(isOpen)) return [];
+  const byHost = grouped(records, ({ host }) => host);
+  return hosts.flatMap((host) => {
+    const own = byHost.get(host.name) ?? [];
+    const { observedAt } = host;
+    const isUp = host.reach.kind === "up" && !failing.has(host.name);
+    const ageMs = (at: string): number => (isUp && observedAt !== null ? msBetween(at, observedAt) : 0);
+    const quietMs = own.some(ran) ? stopLimits.busyHostMs : stopLimits.emptyHostMs;
+    const hasStayedUp = own.filter(isOrderly).every(({ stop }) => ageMs(stop.at) >= quietMs);
+    return own.flatMap((vm): readonly LastSeenVm[] => {
+      const end = ends.get(vm.id);
+      if (host.reach.kind === "unreachable" && end?.host === vm.host && ran(vm) && !between.has(vm.id))
+        return [stoppedBy(vm, end)];
+      if (isOrderly(vm) && (hasStayedUp || isTakenDown(host) || ageMs(vm.stop.at) >= stopLimits.shutdownMs))
+        return [{ ...vm, stop: undefined }];
+      if (vm.stopRequestedAt !== undefined && ageMs(vm.stopRequestedAt) >= stopLimits.requestMs)
+        return [{ ...vm, stopRequestedAt: undefined }];
+      return [];
+    });
+  });
+}
+
+/**
+ * Returns the VMs that belong to the failure of a host. A shutdown of the host stops all guests, so orderly stops count
+ * only if no VM kept running.
+ * @param own the records of the host.
+ */
+export function lostWithHost(own: readonly LastSeenVm[]): readonly LastSeenVm[] {
+  const hasShutDown = !own.some(ran);
+  return own.filter((vm) => ran(vm) || vm.stop?.cause === "host" || (hasShutDown && isOrderly(vm)));
+}
+
+/**
+ * Returns the changed records of a host that is proven to have been off. An orderly stop beside running VMs may be the
+ * guest's own decision or part of a shutdown that another guest ignored, so a person decides about it.
+ */
+export function afterHostWentDown(own: readonly LastSeenVm[]): readonly LastSeenVm[] {
+  const lost = new Set(lostWithHost(own));
+  return own.filter(isOrderly).map((vm) => ({ ...vm, stop: { ...vm.stop, cause: lost.has(vm) ? "host" : "unknown" } }));
+}
+
+/** True if automatic failover restarts the VM after its last crash. */
+export const mayRestartAfterCrash = ({ stop, host, crashes = [] }: LastSeenVm): boolean =>
+  stop?.cause === "crash" && stop.host === host && crashes.length <= stopLimits.crashRestarts;
+
+export const isOrderly = (vm: LastSeenVm): vm is LastSeenVm & { readonly stop: VmStop } => vm.stop?.cause === "orderly";
+
+export const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);
+
+/**
+ * Matches a copy that a broken migration has left paused. Its memory is outdated if the VM continued on another host.
+ * Until the migration is settled, it may be the VM itself.
+ */
+export const isLeftByMove = ({ power, reason }: Pick<VmSummary, "power" | "reason">): boolean =>
+  power === "paused" && reason === "migration";
