@@ -3,9 +3,10 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { isOlder } from "@trunkline/model";
 import type { VmStarter } from "@trunkline/model";
-import { askShell, errorOutputOf, inSystemPath, linesIn, unknownOnError } from "../../shell/commands.ts";
+import { askShell, errorOutputOf, inSystemPath, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
+import { sectionsOf } from "../../shell/sections.ts";
 
 type Starters = Known<readonly VmStarter[]>;
 
@@ -39,23 +40,24 @@ const guestsScript = [
   '"$root"/var/lib/libvirt/libvirt-guests; do [ -e "$sign" ] && used=by-hand; done;',
   'for link in "$root"/etc/rc?.d/S*libvirt-guests "$root"/etc/runlevels/*/libvirt-guests;',
   'do [ -e "$link" ] && used=service; done; fi;',
-  '[ -n "$used" ] || exit 0; echo "$used";',
-  "for file in /usr/lib/libvirt/libvirt-guests.sh /usr/lib64/libvirt/libvirt-guests.sh /usr/libexec/libvirt-guests.sh",
-  "/usr/libexec/libvirt/libvirt-guests.sh /etc/default/libvirt-guests /etc/sysconfig/libvirt-guests /etc/conf.d/libvirt-guests;",
-  'do [ -e "$root$file" ] || continue; echo "== $file";',
-  'grep -E "ON_BOOT=|^initconfdir=|sysconfdir.*/libvirt-guests" "$root$file"; [ $? -le 1 ] || exit 1; done',
+  '[ -n "$used" ] || exit 0;',
+  'show() { [ -e "$root$2" ] || return 0; echo "== $1";',
+  'grep -E "ON_BOOT=|^initconfdir=|sysconfdir.*/libvirt-guests" "$root$2"; [ $? -le 1 ] || exit 1; };',
+  'echo "== used";',
+  "for folder in lib/libvirt lib64/libvirt libexec libexec/libvirt; do show script /usr/$folder/libvirt-guests.sh; done;",
+  "show default /etc/default/libvirt-guests; show sysconfig /etc/sysconfig/libvirt-guests;",
+  "show conf_d /etc/conf.d/libvirt-guests",
 ].join(" ");
 
 /** libvirt's default is `start`, but Debian and Ubuntu change the script. A configuration file overrides the default. */
 function guestsIn(stdout: string): Starters {
-  const [use, ...sections] = stdout.split(/^== /m).map(linesIn);
-  const isByHand = use?.includes("by-hand") === true;
-  if (!isByHand && use?.includes("service") !== true) return known([]);
-  const script = sections.find(([path]) => path?.endsWith(".sh")) ?? [];
+  const sections = sectionsOf(stdout);
+  if (!sections.has("used")) return known([]);
+  const script = sections.get("script") ?? [];
   const [, folder] = /(?:^initconfdir="?\/etc|sysconfdir"?)\/([\w.]+)/m.exec(script.join("\n")) ?? [];
   if (folder === undefined) return unknown("libvirt-guests is in use, but its script was not found");
   const file = `/etc/${folder}/libvirt-guests`;
-  const lines = [...script, ...(sections.find(([path]) => path === file) ?? [])];
+  const lines = [...script, ...(sections.get(folder.replace(".", "_")) ?? [])];
   const last = lines.findLast((line) => /^[^#]*\bON_BOOT=/.test(line)) ?? "";
   const [, , onBoot] = /^\s*(?:export\s+)?ON_BOOT=(["']?)(\w*)\1\s*;?(?:\s+#.*|\s*)$/.exec(last) ?? [];
   if (onBoot === undefined) return unknown(`ON_BOOT in ${file} is not a plain value`);
