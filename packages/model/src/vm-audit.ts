@@ -6,6 +6,8 @@ export interface VmAudit {
   readonly doubled: readonly DoubledVm[];
   readonly sharedDisks: readonly SharedDisk[];
   readonly down: readonly DownVm[];
+  /** Names of running VMs whose disks could not be compared, because they have not been read. */
+  readonly unread: readonly string[];
   /** VMs that have crashed before, or whose stale copy Trunkline has ended. */
   readonly damaged: readonly LastSeenVm[];
 }
@@ -50,4 +52,4 @@ export interface DownVm {
   readonly crashes: number;
 }
 
-export const noFindings: VmAudit = { doubled: [], sharedDisks: [], down: [], damaged: [] };
+export const noFindings: VmAudit = { doubled: [], sharedDisks: [], down: [], unread: [], damaged: [] };

@@ -6,11 +6,6 @@ import { msBetween, stopLimits } from "../failover/stops.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
 
-const limits = {
-  /** Time for which a VM may wait for its start after a boot of its host without an alarm. */
-  startWaitMs: 30_000,
-} as const;
-
 export interface AuditCircumstances {
   readonly at: string;
   readonly restarts: readonly VmRestart[];
@@ -21,9 +16,7 @@ export interface AuditCircumstances {
 /** The VMs of a host that does not answer are in the alarm of that host. */
 export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: AuditCircumstances): readonly Untitled[] {
   const waiting = new Map(restarts.flatMap((restart) => (restart.phase === "running" ? [] : [[restart.vm, restart]])));
-  const isStarting = ({ vm, cause, since }: DownVm): boolean =>
-    cause === "host" && waiting.has(vm) && msBetween(since ?? at, at) < limits.startWaitMs;
-  const down = audit.down.filter((one) => !notRestarted.has(one.vm) && !isStarting(one));
+  const down = audit.down.filter(({ vm }) => !notRestarted.has(vm));
   const isDown = new Set(audit.down.map(({ vm }) => vm));
   return [
     ...audit.doubled.map(runsTwice),
@@ -90,7 +83,10 @@ function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untit
       return [{ ...critical("vm-crashed", vm), title: `${name} has crashed on ${host}`, why, ...about }];
     }
     case "host":
-      return alarm(`${name} has stopped with its host ${host}`, `${isMissing ? lost : `${host} was off`}. ${next}`);
+      return alarm(
+        `${name} has stopped with its host ${host}`,
+        `${isMissing ? lost : `${host} was off or did not answer`}. ${next}`,
+      );
     case "unknown":
       return alarm(
         `${name} has stopped on ${host} for an unknown reason`,

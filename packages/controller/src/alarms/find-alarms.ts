@@ -413,7 +413,8 @@ function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untit
     : restart.afterCrash === true
       ? `${name} has not restarted since it crashed on ${from}`
       : `${name} has not restarted since ${from} ${restart.afterBoot === true ? "booted" : "failed"}`;
-  return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", since, vm, host: from }];
+  const about = { since, vm, vms: [name], host: from };
+  return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", ...about }];
 }
 
 function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart): readonly Untitled[] {

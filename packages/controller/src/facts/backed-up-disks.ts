@@ -92,7 +92,8 @@ async function foundOn(
 ): Promise<ImageIdentity> {
   const { backing, path } = image;
   const [source, target] = hosts;
-  if (backing.kind === "empty" || source === target) return { kind: "same", by: "" };
+  if (backing.kind === "empty") return { kind: "same", by: "" };
+  if (source === target) return await foundOnOwnHost(files, image, signal);
   const place = await pathOf(files, backing, signal);
   if (place === undefined) return { kind: "same", by: "" };
   if (typeof place !== "string") {
@@ -111,6 +112,20 @@ async function foundOn(
     proof && { ...proof, source: folderOn(source), target: folderOn(target) },
     source,
   );
+}
+
+/** A host that was installed again may have another file at the path, or none. */
+async function foundOnOwnHost(
+  files: HostFiles | undefined,
+  { path, image }: BackedUpImage,
+  signal: AbortSignal,
+): Promise<ImageIdentity> {
+  const before = image?.place;
+  const [now] = path === undefined || before?.kind !== "file" ? [] : await identifyFiles(files, [path], signal);
+  if (now?.place.kind === "absent") return now.place;
+  return before?.kind === "file" && now?.place.kind === "file" && now.place.inode !== before.inode
+    ? { kind: "different", by: "the inode differs from the file that the VM used" }
+    : { kind: "same", by: "" };
 }
 
 const isOf = ({ folder, hosts }: FolderProof, wanted: string, names: readonly HostName[]): boolean =>

@@ -345,15 +345,14 @@ export class Failover implements FailoverPlane {
   /** Accepts that a VM is off, has crashed or ran twice. @returns false if the audit has no such finding. */
   async #dismiss(wanted: string): Promise<boolean> {
     const { down, damaged } = this.audits.current();
-    const stopped = down.filter(({ vm, cause }) => cause !== "silent" && this.lostWith(vm) === undefined);
-    const ids = new Set([...stopped.map(({ vm }) => vm), ...damaged.map(({ id }) => id)]);
-    const vms = this.#seen.all().filter(({ id, name }) => ids.has(id) && (id === wanted || isNamed(name, [wanted])));
-    for (const { id, stop } of vms) {
-      const ofStop =
-        stopped.some(({ vm }) => vm === id) && stop !== undefined
-          ? ({ power: "shutoff", stop: undefined } as const)
-          : {};
-      await this.#seen.change(id, { ...ofStop, isMissing: undefined, crashes: undefined, endedCopy: undefined });
+    const stopped = new Set(down.flatMap(({ vm, cause }) => (cause === "silent" || cause === "migration" ? [] : [vm])));
+    const vms = this.#seen
+      .all()
+      .filter((vm) => (stopped.has(vm.id) || damaged.includes(vm)) && this.lostWith(vm.id) === undefined)
+      .filter(({ id, name }) => id === wanted || isNamed(name, [wanted]));
+    for (const { id } of vms) {
+      if (stopped.has(id)) await this.#seen.leaveOff(id);
+      await this.#seen.change(id, { crashes: undefined, endedCopy: undefined });
     }
     return vms.length > 0;
   }
@@ -378,11 +377,13 @@ export class Failover implements FailoverPlane {
   }
 
   async #observe(signal: AbortSignal): Promise<void> {
-    const { snapshot, intents, isOffByOrder } = this.#options;
-    const isTakenDown = ({ name, holds = [] }: HostObservation): boolean =>
-      intents.automation().paused || isOffByOrder(name) || holds.some(({ kind }) => kind === "maintenance");
+    const { snapshot, intents } = this.#options;
+    const automation = intents.automation();
+    const takenDownSince = ({ holds = [] }: HostObservation): string | undefined =>
+      holds.find(({ by, kind }) => kind === "maintenance" && by !== "network")?.since ??
+      (automation.paused ? automation.since : undefined);
     // A failure must begin with the stops that were heard before its host fell silent.
-    await this.#seen.settleStops({ hosts: snapshot().hosts, ...this.#inDoubt(), isTakenDown });
+    await this.#seen.settleStops({ hosts: snapshot().hosts, ...this.#inDoubt(), takenDownSince });
     await this.#hosts.observe(signal);
     await this.#boots.observe(signal);
     this.#starters.observe(signal);
@@ -411,4 +412,4 @@ export class Failover implements FailoverPlane {
 
 /** A transient VM has no definition on its host once it has stopped. */
 const isWithoutCopy = ({ isMissing, persistent, stop }: LastSeenVm): boolean =>
-  isMissing === true || (!persistent && stop !== undefined);
+  isMissing === true || (!persistent && stop !== undefined && stop.cause !== "orderly");

@@ -16,6 +16,7 @@ export class LastSeenTracker {
   /** Times of arrival of VMs that the last snapshot may still show on another host. */
   readonly #cameAt = new Map<VmId, string>();
   readonly #ends = new Map<VmId, HeardEnd>();
+  readonly #returning = new Set<HostName>();
   #isLoaded = false;
   #version = 0;
   #sequence = -1;
@@ -33,7 +34,12 @@ export class LastSeenTracker {
     this.#version += 1;
   }
 
-  /** Changes with every record. */
+  /** Hosts that were silent, and whose VMs have not been compared with their records since. */
+  get returning(): ReadonlySet<HostName> {
+    return this.#returning;
+  }
+
+  /** Changes with every record, and with `returning`. */
   get version(): number {
     return this.#version;
   }
@@ -58,7 +64,7 @@ export class LastSeenTracker {
 
   async settleStops(facts: Omit<StopFacts, "records" | "ends">): Promise<void> {
     const changed = settledStops({ ...facts, records: this.all(), ends: this.#ends });
-    if (changed.length > 0) await this.put(changed);
+    if (changed.length > 0) await this.#putStops(changed);
   }
 
   /** Records that a host was off, so that the VMs which stopped just before do not count as planned stops. */
@@ -72,9 +78,12 @@ export class LastSeenTracker {
     if (this.#cameAt.size > 0 || !this.#isKnown(snapshot.vms)) {
       const before = { known: this.#known, cameAt: this.#cameAt, ends: this.#ends };
       const { changed, gone } = seenSince({ snapshot, failing, between, ...before });
-      if (changed.length > 0) await this.put(changed);
+      if (changed.length > 0) await this.#putStops(changed);
       if (gone.length > 0) await this.#remove(gone);
     }
+    for (const { name, reach } of snapshot.hosts)
+      if (reach.kind === "unreachable") this.#returning.add(name);
+      else if (reach.kind === "up" && !failing.has(name) && this.#returning.delete(name)) this.#version += 1;
     for (const [vm, { host, at }] of this.#ends) {
       const observedAt = snapshot.hosts.find(({ name }) => name === host)?.observedAt ?? at;
       if (!between.has(vm) && msBetween(at, observedAt) >= limits.endMs) this.#ends.delete(vm);
@@ -107,10 +116,27 @@ export class LastSeenTracker {
     this.#version += 1;
   }
 
+  /** Records that a user wants a VM to stay off, whatever has stopped it. */
+  async leaveOff(vm: VmId): Promise<void> {
+    this.#ends.delete(vm);
+    await this.change(vm, { power: "shutoff", stop: undefined, isMissing: undefined });
+  }
+
   /** Changes the newest record of a VM, if there is one. */
   async change(vm: VmId, change: Partial<LastSeenVm>): Promise<void> {
     const known = this.#known.get(vm);
     if (known !== undefined) await this.put([{ ...known, ...change }]);
+  }
+
+  /** Forgets the events that these records contain, so that each crash counts once. */
+  async #putStops(vms: readonly LastSeenVm[]): Promise<void> {
+    const ended = vms.filter(({ id, power, stop }) => {
+      const before = this.#known.get(id);
+      return power === "shutoff" && before !== undefined && (ran(before) || stop?.at !== before.stop?.at);
+    });
+    const used = ended.map(({ id }) => [id, this.#ends.get(id)] as const);
+    await this.put(vms);
+    for (const [id, end] of used) if (this.#ends.get(id) === end) this.#ends.delete(id);
   }
 
   async #remove(vms: readonly VmId[]): Promise<void> {

@@ -37,7 +37,7 @@ export async function whyHeld(
   if (kept.lacks.length > 0) return kept.lacks.join("; ");
   // The host may have gone down before the definition was read again.
   const known = seen.get(vm);
-  if (known?.power === "shutoff" && known.reason === "saved") return savedMemoryText(known.host);
+  if (known?.stop !== undefined && known.reason === "saved") return savedMemoryText(known.host);
   const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
   if (despiteAutostart === true) return null;

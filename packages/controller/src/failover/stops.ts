@@ -74,8 +74,8 @@ export interface StopFacts {
   readonly failing: ReadonlySet<HostName>;
   /** VMs that migrate or wait for a restart. */
   readonly between: ReadonlySet<VmId>;
-  /** True while an operator or Trunkline takes the host down, so that every orderly stop is planned. */
-  readonly isTakenDown: (host: HostObservation) => boolean;
+  /** Since when an operator or Trunkline takes the host down, so that orderly stops are planned. Undefined: nobody does. */
+  readonly takenDownSince: (host: HostObservation) => string | undefined;
 }
 
 /** Returns the records that change with time, or by an event after which the host has not answered again. */
@@ -85,7 +85,7 @@ export function settledStops({
   ends,
   failing,
   between,
-  isTakenDown,
+  takenDownSince,
 }: StopFacts): readonly LastSeenVm[] {
   const isOpen = (vm: LastSeenVm): boolean => isOrderly(vm) || vm.stopRequestedAt !== undefined || ends.has(vm.id);
   if (!records.some(isOpen)) return [];
@@ -97,11 +97,23 @@ export function settledStops({
     const ageMs = (at: string): number => (isUp && observedAt !== null ? msBetween(at, observedAt) : 0);
     const quietMs = own.some(ran) ? stopLimits.busyHostMs : stopLimits.emptyHostMs;
     const hasStayedUp = own.filter(isOrderly).every(({ stop }) => ageMs(stop.at) >= quietMs);
+    const since = takenDownSince(host);
+    // Maintenance for a host that has already gone down says nothing about its VMs.
+    const isTakenDown = since !== undefined && (host.reach.kind !== "unreachable" || since < host.reach.since);
     return own.flatMap((vm): readonly LastSeenVm[] => {
       const end = ends.get(vm.id);
       if (host.reach.kind === "unreachable" && end?.host === vm.host && ran(vm) && !between.has(vm.id))
         return [stoppedBy(vm, end)];
-      if (isOrderly(vm) && (hasStayedUp || isTakenDown(host) || ageMs(vm.stop.at) >= stopLimits.shutdownMs))
+      // The VM was started and killed between two updates of its record.
+      if (
+        end?.reason === "crashed" &&
+        vm.power === "shutoff" &&
+        !between.has(vm.id) &&
+        vm.stop?.cause !== "crash" &&
+        ageMs(end.at) > 0
+      )
+        return [stoppedBy({ ...vm, power: "running", reason: "booted", stop: undefined }, end)];
+      if (isOrderly(vm) && (hasStayedUp || isTakenDown || ageMs(vm.stop.at) >= stopLimits.shutdownMs))
         return [{ ...vm, stop: undefined }];
       if (vm.stopRequestedAt !== undefined && ageMs(vm.stopRequestedAt) >= stopLimits.requestMs)
         return [{ ...vm, stopRequestedAt: undefined }];

@@ -152,7 +152,7 @@ export class VmRestarts {
     for (const failure of intents.failures.all())
       if (failure.vms.includes(vm))
         await intents.failures.put({ ...failure, vms: failure.vms.filter((other) => other !== vm) });
-    await seen.change(vm, { power: "shutoff", stop: undefined, isMissing: undefined });
+    await seen.leaveOff(vm);
     await intents.restarts.remove(vm);
   }
 

@@ -15,7 +15,7 @@ export interface FenceQuestion {
 export function whyNotFenced({ host, snapshot, failures, vms, isOffByOrder }: FenceQuestion): string | null {
   const { automation, hosts } = snapshot;
   if (automation.paused) return `automation is paused by ${automation.by}: ${automation.reason}`;
-  if (vms === 0) return "no VM ran on the host, so its power is not cut";
+  if (vms === 0) return "no VM ran on the host at its last answer, so its power is not cut";
   if (hosts.some(({ name, holds = [] }) => name === host && holds.some(isByPerson)))
     return "the host is in maintenance, so someone may be working on it";
   const other = failures.find((failure) => failure.host !== host && failure.phase === "fencing");

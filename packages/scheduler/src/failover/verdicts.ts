@@ -39,7 +39,7 @@ const isOff = "failover is off, so the VMs of a failed host stay off";
 
 export function protectionVerdict(facts: ClusterFacts): Verdict {
   const { automation, snapshot, protection, storeProblem, unprotected, doubt } = facts;
-  const { doubled, sharedDisks, down: stopped } = facts.audit ?? noFindings;
+  const { doubled, sharedDisks, down: stopped, unread } = facts.audit ?? noFindings;
   if (doubled.length > 0) return badVerdict(`more than one copy of ${namesOf(doubled)} runs`);
   const [shared] = sharedDisks.toSorted((one, other) => Number(other.isProven) - Number(one.isProven));
   if (shared?.isProven === true) return badVerdict(`${namesOf(shared.writers)} write to one disk`);
@@ -83,6 +83,7 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
   );
   if (untested.length > 0) return notChecked(`the other hosts have not pinged ${listText(untested)} yet`);
   if (doubt !== null) return notChecked(doubt);
+  if (unread.length > 0) return notChecked(`the disks of ${listText(unread)} have not been read yet`);
   return goodVerdict(
     `a failover starts automatically${typeof facts.caveat === "string" ? `; but ${facts.caveat}` : ""}`,
   );

@@ -27,6 +27,8 @@ import type { WrittenDisk } from "./disk-writers.ts";
 export interface AuditFacts {
   readonly snapshot: Pick<Snapshot, "hosts" | "vms">;
   readonly records: readonly LastSeenVm[];
+  /** Hosts that were silent, and whose records have not been compared with their VMs since. */
+  readonly returning: ReadonlySet<HostName>;
   readonly restarts: readonly VmRestart[];
   /** Migrations of Trunkline that have begun and are not settled. */
   readonly moves: readonly Pick<MoveRequest, "vm" | "source" | "target">[];
@@ -41,11 +43,13 @@ export function auditVms(facts: AuditFacts): VmAudit {
     snapshot.vms.filter((vm) => holdsMemory(vm) && !vm.isLastSeen),
     ({ id }) => id,
   );
-  const writers = [...copies.values()].flat().flatMap((copy) => {
-    const disks = mayWrite(copy) ? disksOf(copy) : undefined;
+  const active = [...copies.values()].flat().filter(mayWrite);
+  const writers = active.flatMap((copy) => {
+    const disks = disksOf(copy);
     return disks === undefined ? [] : [{ vm: copy.id, name: copy.name, host: copy.host, disks }];
   });
   return {
+    unread: active.flatMap((copy) => (disksOf(copy) === undefined ? [copy.name] : [])),
     doubled: doubledVms(copies, facts),
     sharedDisks: sharedDisks(writers),
     down: downVms(copies, facts),
@@ -79,9 +83,10 @@ function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly Do
   });
 }
 
-function downVms(copies: Copies, { snapshot, records, restarts, moves, isOffByOrder }: AuditFacts): readonly DownVm[] {
+function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
+  const { snapshot, records, returning, restarts, moves, isOffByOrder } = facts;
   const reaches = new Map(snapshot.hosts.map(({ name, reach }) => [name, reach]));
-  const waiting = new Map(restarts.flatMap((restart) => (restart.phase === "running" ? [] : [[restart.vm, restart]])));
+  const waiting = new Set(restarts.flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm])));
   const moving = new Set(moves.map(({ vm }) => vm));
   return records.flatMap((record): readonly DownVm[] => {
     const { id: vm, name, host } = record;
@@ -91,9 +96,13 @@ function downVms(copies: Copies, { snapshot, records, restarts, moves, isOffByOr
     // Both copies of a migration are paused during its switchover.
     const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
     const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
-    const found = causeOf(record, { silence: isSilent ? reach : undefined, isLeft, restart: waiting.get(vm) });
+    const isAwaited = waiting.has(vm) || (reach.kind === "up" && returning.has(host) && !moving.has(vm));
+    const found = causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited });
     if (found === undefined) return [];
-    return [{ vm, name, host, ...found, isMissing: record.isMissing === true, crashes: record.crashes?.length ?? 0 }];
+    const place = found.cause === "migration" ? (active[0]?.host ?? host) : host;
+    return [
+      { vm, name, host: place, ...found, isMissing: record.isMissing === true, crashes: record.crashes?.length ?? 0 },
+    ];
   });
 }
 
@@ -101,18 +110,19 @@ interface Circumstances {
   readonly silence: Extract<HostReach, { readonly kind: "unreachable" }> | undefined;
   /** The only copy of the VM was paused by a migration that has ended. */
   readonly isLeft: boolean;
-  readonly restart: VmRestart | undefined;
+  /** The VM waits for its restart, or its host has just returned without it. */
+  readonly isAwaited: boolean;
 }
 
 function causeOf(
   record: LastSeenVm,
-  { silence, isLeft, restart }: Circumstances,
+  { silence, isLeft, isAwaited }: Circumstances,
 ): Pick<DownVm, "cause" | "since"> | undefined {
   const { stop } = record;
   if (stop?.cause === "crash" || stop?.cause === "unknown") return { cause: stop.cause, since: stop.at };
   if (silence !== undefined && (ran(record) || stop !== undefined)) return { cause: "silent", since: silence.since };
   if (stop?.cause === "host") return { cause: "host", since: stop.at };
-  if (restart !== undefined) return { cause: "host", since: restart.tries[0]?.at ?? restart.since };
   if (isLeft) return { cause: "migration", since: null };
+  if (isAwaited && (ran(record) || stop !== undefined)) return { cause: "host", since: null };
   return record.isMissing === true ? { cause: "lost-definition", since: null } : undefined;
 }

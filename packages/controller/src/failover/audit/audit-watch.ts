@@ -1,22 +1,22 @@
 /**
  * Keeps the result of the audit current. Hosts are surveyed at different times, so a migration can look like two copies.
- * Such a finding therefore counts only if the hosts report it again.
+ * Such a finding therefore counts only if the hosts report it again. A copy that a migration has paused counts only if
+ * libvirt reports no job for it.
  */
 import { messageOf, noFindings } from "@trunkline/model";
-import type { DoubledVm, HostName, SharedDisk, Snapshot, VmAudit } from "@trunkline/model";
-import { repeat } from "@trunkline/ports";
+import type { DoubledVm, DownVm, HostName, Snapshot, VmAudit } from "@trunkline/model";
+import { repeat, sharedLimits } from "@trunkline/ports";
 import { withOwnSignal } from "../../concurrency/own-signal.ts";
 import { Signal } from "../../concurrency/signal.ts";
 import type { FailoverOptions } from "../failover-options.ts";
 import type { LastSeenTracker } from "../last-seen-tracker.ts";
+import { isLeftByMove } from "../stops.ts";
 import { auditVms } from "./audit-vms.ts";
 import { keyOfShared } from "./disk-writers.ts";
 import type { Copy, OpenDisks } from "./open-disks.ts";
 
 const limits = {
   auditPollMs: 1_000,
-  /** Time for which a VM may be paused by the switchover of another program's migration. */
-  switchoverMs: 20_000,
 } as const;
 
 export interface AuditWatchOptions extends FailoverOptions {
@@ -31,24 +31,19 @@ export class AuditWatch {
   #last: { readonly state: string; readonly audit: VmAudit } | undefined;
   /** Findings about copies and disks that the hosts have reported twice. */
   readonly #confirmed = new Set<string>();
-  readonly #leftSinceMs = new Map<string, number>();
   #urgent: ReadonlySet<string> = new Set();
-  #confirming: Promise<void> | undefined;
 
   constructor(options: AuditWatchOptions) {
     this.#options = options;
   }
 
   current(): VmAudit {
-    const { doubled, sharedDisks, down, damaged } = this.#last === undefined ? noFindings : this.#audit();
-    const nowMs = this.#options.world.clock.nowMs();
+    const { doubled, sharedDisks, down, ...others } = this.#last === undefined ? noFindings : this.#audit();
     return {
       doubled: doubled.filter((one) => this.#confirmed.has(keyOfDoubled(one))),
       sharedDisks: sharedDisks.filter((one) => this.#confirmed.has(keyOfShared(one))),
-      down: down.filter(
-        ({ vm, cause }) => cause !== "migration" || nowMs - (this.#leftSinceMs.get(vm) ?? nowMs) >= limits.switchoverMs,
-      ),
-      damaged,
+      down: down.filter((one) => one.cause !== "migration" || this.#confirmed.has(keyOfLeft(one))),
+      ...others,
     };
   }
 
@@ -64,25 +59,25 @@ export class AuditWatch {
   async watch(signal: AbortSignal): Promise<void> {
     const { world, log, disks, snapshot } = this.#options;
     const onError = (error: unknown): void => log.warn(`could not audit the VMs: ${messageOf(error)}`);
+    let isConfirming = false;
+    const confirm = async (): Promise<void> => {
+      isConfirming = true;
+      await this.#confirm(signal).catch(onError);
+      isConfirming = false;
+    };
     // Questions run in the background, so that a slow host delays no finding about the others.
     const poll = (): void => {
       this.#note(this.#audit());
-      withOwnSignal(signal, async (own) => await disks.read(snapshot().hosts, own)).catch(() => undefined);
-      this.#confirming ??= this.#confirm(signal)
-        .catch(onError)
-        .finally(() => {
-          this.#confirming = undefined;
-        });
+      if (disks.isDue())
+        withOwnSignal(signal, async (own) => await disks.read(snapshot().hosts, own)).catch(() => undefined);
+      if (!isConfirming) void confirm();
     };
     await repeat(poll, { clock: world.clock, signal, pauseMs: limits.auditPollMs, onError });
   }
 
-  #note({ doubled, sharedDisks, down }: VmAudit): void {
-    const keys = new Set([...doubled.map(keyOfDoubled), ...sharedDisks.map(keyOfShared)]);
-    for (const key of this.#confirmed) if (!keys.has(key)) this.#confirmed.delete(key);
-    const left = new Set<string>(down.flatMap(({ vm, cause }) => (cause === "migration" ? [vm] : [])));
-    for (const vm of this.#leftSinceMs.keys()) if (!left.has(vm)) this.#leftSinceMs.delete(vm);
-    for (const vm of left) if (!this.#leftSinceMs.has(vm)) this.#leftSinceMs.set(vm, this.#options.world.clock.nowMs());
+  #note(audit: VmAudit): void {
+    const suspects = copiesOf(audit);
+    for (const key of this.#confirmed) if (!suspects.has(key)) this.#confirmed.delete(key);
     const before = this.#urgent;
     this.#urgent = urgentIn(this.current());
     if ([...this.#urgent].some((key) => !before.has(key))) this.worsened.emit();
@@ -97,8 +92,18 @@ export class AuditWatch {
     for (const { id, host } of copies) disks.outdate(host, id);
     const asked = snapshot().hosts.filter(({ name }) => hosts.has(name));
     await Promise.all([refreshHosts([...hosts]), withOwnSignal(signal, async (own) => await disks.read(asked, own))]);
-    const again = copiesOf(this.#audit());
-    for (const [key] of suspects) if (again.has(key)) this.#confirmed.add(key);
+    const again = this.#audit();
+    const left = again.down.filter((one) => one.cause === "migration" && !this.#confirmed.has(keyOfLeft(one)));
+    const migrating = await Promise.all(left.map(async (one) => ((await this.#hasNoJob(one)) ? [] : [keyOfLeft(one)])));
+    const lasting = copiesOf(again);
+    for (const [key] of suspects) if (lasting.has(key) && !migrating.flat().includes(key)) this.#confirmed.add(key);
+  }
+
+  /** Another program may be migrating the VM from or to a host outside the inventory. */
+  async #hasNoJob({ vm, host }: DownVm): Promise<boolean> {
+    const { world } = this.#options;
+    const state = await world.hypervisor(host).domainState(vm, world.clock.deadline(sharedLimits.hostAnswerMs));
+    return state.kind === "present" && state.job === "none" && isLeftByMove(state);
   }
 
   /** Returns the previous result if nothing has changed, because most surveys change only the load. */
@@ -115,7 +120,15 @@ export class AuditWatch {
     ]);
     if (this.#last?.state === state) return this.#last.audit;
     const disksOf = (copy: Copy): ReturnType<OpenDisks["of"]> => disks.of(copy);
-    const audit = auditVms({ snapshot, records: seen.all(), restarts, moves: admitted, disksOf, isOffByOrder });
+    const audit = auditVms({
+      snapshot,
+      records: seen.all(),
+      returning: seen.returning,
+      restarts,
+      moves: admitted,
+      disksOf,
+      isOffByOrder,
+    });
     this.#last = { state, audit };
     return audit;
   }
@@ -124,13 +137,17 @@ export class AuditWatch {
 const reachesOf = ({ hosts }: Snapshot, isOffByOrder: (host: HostName) => boolean): readonly string[] =>
   hosts.map(({ name, reach }) => `${name} ${reach.kind} ${reach.kind === "unreachable" && isOffByOrder(name)}`);
 
-const keyOfDoubled = ({ vm }: DoubledVm): string => vm;
+const keyOfDoubled = ({ vm }: DoubledVm): string => `twice ${vm}`;
+const keyOfLeft = ({ vm }: DownVm): string => `left ${vm}`;
 
 /** Returns the copies behind each finding that needs a confirmation. */
-const copiesOf = ({ doubled, sharedDisks }: VmAudit): ReadonlyMap<string, readonly Copy[]> =>
-  new Map([
+const copiesOf = ({ doubled, sharedDisks, down }: VmAudit): ReadonlyMap<string, readonly Copy[]> =>
+  new Map<string, readonly Copy[]>([
+    ...down.flatMap((one) =>
+      one.cause === "migration" ? [[keyOfLeft(one), [{ id: one.vm, host: one.host }]] as const] : [],
+    ),
     ...doubled.map((one) => [keyOfDoubled(one), one.hosts.map((host) => ({ id: one.vm, host }))] as const),
-    ...sharedDisks.map((one: SharedDisk) => {
+    ...sharedDisks.map((one) => {
       const copies = one.writers.map(({ vm, host }) => ({ id: vm, host }));
       return [keyOfShared(one), copies] as const;
     }),
@@ -138,7 +155,7 @@ const copiesOf = ({ doubled, sharedDisks }: VmAudit): ReadonlyMap<string, readon
 
 const urgentIn = ({ doubled, sharedDisks, down, damaged }: VmAudit): ReadonlySet<string> =>
   new Set([
-    ...doubled.map((one) => `twice ${one.vm}`),
+    ...doubled.map(keyOfDoubled),
     ...sharedDisks.map((one) => `shared ${keyOfShared(one)}`),
     ...down.flatMap(({ vm, cause, since }) => (cause === "crash" ? [`crash ${vm} ${since}`] : [])),
     ...damaged.flatMap(({ id, endedCopy }) => (endedCopy === undefined ? [] : [`ended ${id} ${endedCopy.at}`])),

@@ -85,6 +85,12 @@ export class OpenDisks {
       }
   }
 
+  isDue(): boolean {
+    const nowMs = this.#world.clock.nowMs();
+    for (const { dueMs } of this.#entries.values()) if (dueMs <= nowMs) return true;
+    return false;
+  }
+
   /** Reads the copies that are due on the hosts that answer. Never rejects. */
   async read(hosts: Snapshot["hosts"], signal: AbortSignal): Promise<void> {
     const up = new Set(hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));

@@ -24,7 +24,7 @@ it.each([
         expect(await alarmLines(played)).toEqual(["critical vm-crashed web1"]);
         await wait(played, 30);
         expect(cluster.runningOn("web1")).toEqual(crash <= 3 ? ["h1"] : []);
-        if (crash <= 3) expect(await alarmLines(played)).toEqual(["warning vm-crashed web1"]);
+        expect(await alarmLines(played)).toEqual([`${crash <= 3 ? "warning" : "critical"} vm-crashed web1`]);
       }
       expect((await vmAlarms(played))[0]?.why).toContain("4 times within an hour");
       expect(await verdictOf(played)).toBe("bad: web1 stopped without a plan and did not restart");
@@ -53,6 +53,19 @@ it.each(["manual", "off"] as const)(
     );
   },
 );
+
+it("a VM that is killed a moment after its start has an alarm", async () => {
+  await phasesOf(
+    async (played) => {
+      played.cluster.outsider.start("web1", "h1");
+      await wait(played, 0.05);
+      played.cluster.outsider.killQemu("web1", "h1");
+      await wait(played, 10);
+      expect(await alarmLines(played)).toEqual(["critical vm-crashed web1"]);
+    },
+    { automation: "manual", vms: [{ ...web1, isStopped: true }] },
+  );
+});
 
 it("a stop whose reason libvirt has forgotten raises an alarm, but no start", async () => {
   await phasesOf(async (played) => {
@@ -185,6 +198,19 @@ it.each<[string, (played: Played) => Promise<unknown>]>([
   }, quickBoot);
 });
 
+it("maintenance for a host that has already shut down does not make the stops of its VMs planned", async () => {
+  await phasesOf(
+    async (played) => {
+      played.cluster.outsider.shutDownHost("h1");
+      await wait(played, 40);
+      await played.service.hosts.enterMaintenance(h1, "ann", { movesStopped: false });
+      await wait(played, 10);
+      expect(await alarmLines(played)).toEqual(["critical host-silent web1"]);
+    },
+    { automation: "manual" },
+  );
+});
+
 it("a guest that stopped shortly before its host failed, while another one ran on, is left to a user", async () => {
   await phasesOf(
     async (played) => {
@@ -205,7 +231,12 @@ it.each(["manual", "off"] as const)("with failover %s, a VM that died in a reboo
     async (played) => {
       played.cluster.turnOff("h1");
       played.cluster.supply("h1").turnOn();
-      await wait(played, 45);
+      await wait(played, 12);
+      // The alarm of the VM follows that of its host without a gap.
+      for (let step = 0; step < 300; step += 1) {
+        await wait(played, 0.1);
+        expect((await played.service.failover.audit(never)).down).toHaveLength(1);
+      }
       expect(await alarmLines(played)).toEqual(["critical vm-down web1"]);
     },
     { automation, ...quickBoot },
