@@ -124,3 +124,11 @@ it.each([
   program("libvirtd", `echo "libvirtd (libvirt) ${release}"`);
   expect(await names()).toEqual(expected);
 });
+
+it("without an init link, a started libvirt-guests was run by hand", async () => {
+  withOwnDefaults();
+  file("var/lock/libvirt-guests");
+  expect(await starters()).toMatchObject({ value: [{ isByHand: true }] });
+  file("etc/rc2.d/S02libvirt-guests");
+  expect(await starters()).toEqual({ known: true, value: [{ name: "libvirt-guests", fix: expect.any(String) }] });
+});

@@ -43,7 +43,7 @@ const guestsScript = [
   '[ -n "$used" ] || exit 0;',
   'show() { [ -e "$root$2" ] || return 0; echo "== $1";',
   'grep -E "ON_BOOT=|^initconfdir=|sysconfdir.*/libvirt-guests" "$root$2"; [ $? -le 1 ] || exit 1; };',
-  'echo "== used";',
+  'echo "== used"; echo "$used";',
   "for folder in lib/libvirt lib64/libvirt libexec libexec/libvirt; do show script /usr/$folder/libvirt-guests.sh; done;",
   "show default /etc/default/libvirt-guests; show sysconfig /etc/sysconfig/libvirt-guests;",
   "show conf_d /etc/conf.d/libvirt-guests",
@@ -53,6 +53,7 @@ const guestsScript = [
 function guestsIn(stdout: string): Starters {
   const sections = sectionsOf(stdout);
   if (!sections.has("used")) return known([]);
+  const isByHand = sections.get("used")?.includes("by-hand") === true;
   const script = sections.get("script") ?? [];
   const [, folder] = /(?:^initconfdir="?\/etc|sysconfdir"?)\/([\w.]+)/m.exec(script.join("\n")) ?? [];
   if (folder === undefined) return unknown("libvirt-guests is in use, but its script was not found");
