@@ -44,6 +44,7 @@ export type * from "./records/index.ts";
 export * from "./rule-kind.ts";
 export * from "./rule-members.ts";
 export * from "./shell-words.ts";
+export { printable } from "./printable.ts";
 export * from "./snmp-access.ts";
 export type * from "./space-history.ts";
 export * from "./storage-lock.ts";

@@ -5,7 +5,7 @@
  * INVARIANT: every exported migration is possible on its own, whichever of the others were made or failed.
  */
 import { Rooms } from "@trunkline/scheduler";
-import { commandLine, shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { BalancePlan, HostName, Snapshot, VmObservation } from "@trunkline/model";
 
 export const exportFormats = ["cloudstack", "opennebula", "watcher"] as const;
@@ -64,9 +64,7 @@ function commandsOf(moves: readonly ExportedMove[], format: ExportFormat): reado
     case "cloudstack":
       return moves.map(cloudstackCommand);
     case "opennebula":
-      return moves.map(({ vm, target }) =>
-        commandLine(["onevm", "migrate", "--live", "--enforce", oneId(vm) ?? "", target]),
-      );
+      return moves.map(({ vm, target }) => commandLine`onevm migrate --live --enforce ${oneId(vm) ?? ""} ${target}`);
     case "watcher":
       return [watcherCommand(moves)];
   }
@@ -74,9 +72,9 @@ function commandsOf(moves: readonly ExportedMove[], format: ExportFormat): reado
 
 /** CloudStack's own search for a name also finds names that contain it. */
 function cloudstackCommand({ vm, target }: ExportedMove): string {
-  const filter = shellWord(`.host[] | select(.name == ${JSON.stringify(target)}) | .id`);
-  const find = `hostid=$(cmk -o json list hosts type=Routing filter=id,name | jq -er ${filter})`;
-  return `${find} && cmk migrate virtualmachine virtualmachineid=${vm.id} hostid="$hostid"`;
+  const filter = `.host[] | select(.name == ${JSON.stringify(target)}) | .id`;
+  const find = `hostid=$(cmk -o json list hosts type=Routing filter=id,name | ${commandLine`jq -er ${filter}`})`;
+  return `${find} && ${commandLine`cmk migrate virtualmachine virtualmachineid=${vm.id}`} hostid="$hostid"`;
 }
 
 /** Creates an action plan that somebody has to start (strategy "actuator", watcher/applier/actions/migration.py). */
@@ -87,7 +85,7 @@ function watcherCommand(moves: readonly ExportedMove[]): string {
     input_parameters: { migration_type: "live", source_node: source, destination_node: target },
   }));
   const create = ["openstack", "optimize", "audit", "create", "--goal", "unclassified", "--strategy", "actuator"];
-  return `${commandLine(create)} --parameter ${shellWord(`actions=${JSON.stringify(actions)}`)}`;
+  return commandLine([...create, "--parameter", `actions=${JSON.stringify(actions)}`]);
 }
 
 const oneId = ({ name }: VmObservation): string | undefined => /^one-(\d+)$/.exec(name)?.[1];

@@ -3,7 +3,7 @@
  * one login is needed.
  */
 import { z } from "zod";
-import { TrunklineError, messageOf, shellWord } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf, shellWord } from "@trunkline/model";
 import type { DiscoveredNeighbour, SwitchAnswer, SwitchNeighbour, SwitchRemark } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { lldpcliNeighbors } from "../lldpd/lldpcli-json.ts";
@@ -112,7 +112,7 @@ const noAddress = "00:00:00:00:00:00";
 
 function silent(address: string, error: unknown): TrunklineError {
   return new TrunklineError("switch.silent", `${address} does not run commands: ${messageOf(error)}`, {
-    hint: `Set up a login with a key and without questions, then test it with: ssh ${address}`,
+    hint: `Set up a login with a key and without questions, then test it with: ${commandLine`ssh ${address}`}`,
     cause: error,
   });
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { writeOwn } from "@trunkline/config";
-import { TrunklineError, hostName, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName, messageOf } from "@trunkline/model";
 import type { ManagerLogin } from "@trunkline/model";
 import type { AddedManager, ManagerRegistry } from "@trunkline/ports";
 import { Seals, jsonOf, sealedSchema } from "../system/sealed-secrets.ts";
@@ -62,7 +62,7 @@ export class ManagerFile implements ManagerRegistry {
       throw new TrunklineError(
         "manager.login",
         `the secret of ${name} cannot be decrypted, because managers.json or managers.key was changed`,
-        { hint: `Enter the login again with: trunkline manager add ${entry.access.url}`, cause },
+        { hint: `Enter the login again with: ${commandLine`trunkline manager add ${entry.access.url}`}`, cause },
       );
     }
   }

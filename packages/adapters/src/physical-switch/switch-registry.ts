@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { TrunklineError, snmpAuthentications, snmpPrivacies } from "@trunkline/model";
+import { TrunklineError, commandLine, snmpAuthentications, snmpPrivacies } from "@trunkline/model";
 import type { PhysicalSwitchAccess } from "@trunkline/model";
 import { writeOwn } from "@trunkline/config";
 import { Seals, jsonOf, sealedSchema } from "../system/sealed-secrets.ts";
@@ -97,7 +97,7 @@ export class SwitchRegistry {
         "switch.refused",
         `the login of switch ${name} cannot be decrypted, because the key in the state folder has changed`,
         {
-          hint: `Enter the login again with: trunkline switch remove ${name}, then trunkline switch add ${name}`,
+          hint: `Enter the login again with: ${commandLine`trunkline switch remove ${name}`}, then ${commandLine`trunkline switch add ${name}`}`,
           cause,
         },
       );

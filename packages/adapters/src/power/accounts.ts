@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { PowerLogin } from "@trunkline/model";
 import type { PowerCredentials } from "@trunkline/ports";
 import { writeOwn } from "@trunkline/config";
@@ -50,7 +50,7 @@ export class PowerAccounts {
     const entry = Object.hasOwn(accounts, name) ? accounts[name] : undefined;
     if (entry === undefined) {
       throw new TrunklineError("power.refused", `there is no power account "${name}"`, {
-        hint: `Add it with: trunkline power-account set ${name} --user USER`,
+        hint: `Add it with: ${commandLine`trunkline power-account set ${name} --user USER`}`,
       });
     }
     try {
@@ -61,7 +61,7 @@ export class PowerAccounts {
         "power.refused",
         `the power account "${name}" cannot be decrypted, because the key in the state folder has changed`,
         {
-          hint: `Enter the password again with: trunkline power-account set ${name} --user ${entry.user}`,
+          hint: `Enter the password again with: ${commandLine`trunkline power-account set ${name} --user ${entry.user}`}`,
           cause,
         },
       );
@@ -94,7 +94,7 @@ function readPassword(path: string): string {
     const others = 0o077;
     if ((statSync(path).mode & others) !== 0) {
       throw new TrunklineError("power.refused", `other users can read the password file ${path}`, {
-        hint: `Change the password, then restrict access with: chmod 600 ${path}`,
+        hint: `Change the password, then restrict access with: ${commandLine`chmod 600 ${path}`}`,
       });
     }
     return readFileSync(path, "utf8").replace(/\r?\n$/, "");

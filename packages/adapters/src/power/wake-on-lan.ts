@@ -5,7 +5,7 @@
 import { createSocket } from "node:dgram";
 import type { Socket } from "node:dgram";
 import { networkInterfaces } from "node:os";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, HostName, PowerDuty, WakeOnLanAccess } from "@trunkline/model";
 import type { PowerControl, PowerReading } from "@trunkline/ports";
 import { sharedLimits } from "@trunkline/ports";
@@ -118,7 +118,7 @@ export class WakeOnLanControl implements PowerControl {
         };
       if (mode.includes("g"))
         return { ...about, severity: "pass", message: `Wake-on-LAN is enabled on ${card} of ${this.host}` };
-      const fix = `run ethtool -s ${card} wol g on the host, and make the setting permanent`;
+      const fix = `run ${commandLine`ethtool -s ${card} wol g`} on the host, and make the setting permanent`;
       return {
         ...about,
         severity: "block",

@@ -3,7 +3,7 @@
  *
  * The answer to a question has sections that start with `== NAME`. A list that was read completely ends with `ok`.
  */
-import { commandLine } from "@trunkline/model";
+import { shellWord } from "@trunkline/model";
 import type { PackageManager, UpdateCommand } from "@trunkline/model";
 import type { InstallConsent } from "@trunkline/ports";
 import { scriptAsRoot } from "../shell/privileges.ts";
@@ -211,13 +211,13 @@ scriptlets_ran() { ! grep -q "scriptlet failed" "$folder/log"; }
 upgrade() {
   case $manager in
     apt)
-      ${removes === undefined || removes.length === 0 ? "true" : commandLine(["removes_only", ...removes])} &&
+      ${removes === undefined || removes.length === 0 ? "true" : ["removes_only", ...removes].map(shellWord).join(" ")} &&
         apt-get -y $removal -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 \\
           -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold dist-upgrade ;;
     dnf) dnf -y upgrade && scriptlets_ran ;;
     zypper) suse $licenses; code=$?; [ $code != 103 ] || { suse $licenses; code=$?; }; case $code in 0 | 102) scriptlets_ran ;; *) return $code ;; esac ;;
     apk) apk --wait 600 upgrade ;;
-    command) (${typeof manager === "string" ? "false" : commandLine(manager.run)}) ;;
+    command) (${typeof manager === "string" ? "false" : manager.run.map(shellWord).join(" ")}) ;;
   esac
 }
 upgrade >"$folder/log" 2>&1 </dev/null

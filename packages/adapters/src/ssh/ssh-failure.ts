@@ -2,7 +2,7 @@
  * Converts ssh's error output into a message and a hint. The patterns match OpenSSH (sshconnect.c, sshconnect2.c,
  * ssh.c).
  */
-import { TrunklineError, shellWord } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { SshDestination } from "./ssh-destination.ts";
 
 /**
@@ -21,7 +21,7 @@ interface Reading {
   readonly hint: (login: string, host: string) => string;
 }
 
-const hostKeyFiles = "/etc/ssh/ssh_host_*_key.pub";
+const showHostKeys = "ssh-keygen -l -f /etc/ssh/ssh_host_*_key.pub";
 
 /** The first match counts, because the output for a changed key ends like that for an unknown key. */
 const readings: readonly Reading[] = [
@@ -29,14 +29,14 @@ const readings: readonly Reading[] = [
     sign: /remote host identification has changed|host key for .* has changed/i,
     what: "its host key has changed: the host was reinstalled, or another machine uses its address",
     hint: (login, host) =>
-      `Show the old key with: ssh-keygen -l -F ${host}. Show the new key on the console of the host with: ssh-keygen -l -f ${hostKeyFiles}. If the new key is right, ${login} shows which line to replace.`,
+      `Show the old key with: ${commandLine`ssh-keygen -l -F ${host}`}. Show the new key on the console of the host with: ${showHostKeys}. If the new key is right, ${login} shows which line to replace.`,
   },
   {
     sign: /host key verification failed|no .* host key is known/i,
     problem: "unknown-host-key",
     what: "its host key is not known to ssh yet",
     hint: (login) =>
-      `Log in once with: ${login}. Compare the displayed key with the output of this command on the host: ssh-keygen -l -f ${hostKeyFiles}`,
+      `Log in once with: ${login}. Compare the displayed key with the output of this command on the host: ${showHostKeys}`,
   },
   {
     sign: /permission denied|too many authentication failures|no more authentication methods/i,
@@ -83,19 +83,19 @@ export function sshFailure(
   complaint: string,
   status?: number,
 ): TrunklineError {
-  const login = `ssh ${portOf(destination)}${shellWord(destination.text)}`;
+  const login = commandLine`ssh ${{ "-p": portOf(destination) }} ${destination.text}`;
   const found = readings.find(({ sign }) => sign.test(complaint));
   const last = lastLine(complaint);
   const what = found?.what ?? (last === "" ? "ssh ended without a message" : `ssh says: ${last}`);
   return new TrunklineError("host.unreachable", `${name} cannot be reached by ssh: ${what}`, {
-    hint: found?.hint(login, shellWord(knownAs(destination))) ?? `Try: ${login}`,
+    hint: found?.hint(login, knownAs(destination)) ?? `Try: ${login}`,
     details: { host: name, ssh: last, ...(status === undefined ? {} : { status }) },
   });
 }
 
-const portOf = ({ options }: SshDestination): string => {
+const portOf = ({ options }: SshDestination): string | undefined => {
   const at = options.indexOf("-p");
-  return at < 0 ? "" : `-p ${options[at + 1] ?? ""} `;
+  return at < 0 ? undefined : options[at + 1];
 };
 
 /** Formats the host as in the known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). */

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
-import { TrunklineError, batchId, table } from "@trunkline/model";
+import { TrunklineError, batchId, commandLine, table } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -150,5 +150,5 @@ async function cancel(id: BatchId, options: GlobalOptions): Promise<void> {
     async ({ client }) => await client.call("batches.cancel", { params: { id } }, callOptions),
   );
   if (options.json === true) printJson({ batch });
-  else printText(`the batch is being cancelled; see its progress with: trunkline batch show ${id}`);
+  else printText(`the batch is being cancelled; see its progress with: ${commandLine`trunkline batch show ${id}`}`);
 }

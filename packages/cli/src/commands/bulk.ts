@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client, InputOf } from "@trunkline/api";
-import { TrunklineError, countText, hostName, table } from "@trunkline/model";
+import { TrunklineError, commandLine, countText, hostName, table } from "@trunkline/model";
 import type { BulkAction, BulkPlan, BulkTask } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -175,7 +175,7 @@ function show(task: BulkTask, options: GlobalOptions): void {
   const { id, action, state, vms, done, failed, failures } = task;
   printText(`${actionText(action)} of ${countText(vms, "VM")}: ${state}, ${done} done, ${failed} failed`);
   for (const { name, why } of failures) printText(`  ${name}: ${why}`);
-  if (state === "running") printText(`follow it with: trunkline bulk show ${id}`);
+  if (state === "running") printText(`follow it with: ${commandLine`trunkline bulk show ${id}`}`);
 }
 
 function planText({ action, vms, skipped, hosts, predictedMs }: BulkPlan): string {

@@ -1,4 +1,4 @@
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import { comparePolicies, comparisonText, policyText, readScenario } from "@trunkline/scenarios";
 import type { ComparisonSpec, Variation } from "@trunkline/scenarios";
 import type { GlobalOptions } from "../context.ts";
@@ -51,7 +51,7 @@ export async function compare(
 }
 
 const replayOf = (folder: string, policy: string, { seed, faults }: Variation): string =>
-  `trunkline simulate ${folder}${policy === "" ? "" : ` --policy ${policy}`} --seed ${seed} --faults ${faults}`;
+  commandLine`trunkline simulate ${folder} ${{ "--policy": policy || undefined }} --seed ${seed} --faults ${faults}`;
 
 function progress(): (done: number, ofAll: number) => void {
   let reportedAt = performance.now();

@@ -9,7 +9,7 @@ import { flowPath, indexFabric, linkId } from "@trunkline/fabric";
 import type { Fabric, Path } from "@trunkline/fabric";
 import { openLab } from "@trunkline/lab";
 import type { FilterPlan, Lab } from "@trunkline/lab";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { requestAndFollow } from "../follow/follow-move.ts";
@@ -108,7 +108,7 @@ async function interconnectOf(lab: Lab): Promise<Fabric["links"][number]> {
   const link = links.find(({ a, b }) => [a, b].every((end) => siteOf(end) !== undefined) && siteOf(a) !== siteOf(b));
   if (link !== undefined) return link;
   throw new TrunklineError("lab.failed", `the lab ${lab.name} has no link between sites`, {
-    hint: `Build it with: trunkline lab up ${demoSetup.topology} --lab ${lab.name}`,
+    hint: `Build it with: ${commandLine`trunkline lab up ${demoSetup.topology} --lab ${lab.name}`}`,
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { DiskFormat, DiskMovePreview } from "@trunkline/model";
 import type { Client } from "@trunkline/api";
 import { withClient } from "../access/open-client.ts";
@@ -73,7 +73,10 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
           });
         const { id } = (await requestDiskMove(client, request)).request;
         if (options.json === true) printJson({ moveId: id, outcome: "queued" });
-        else printText(`the disk move is queued; see its progress with: trunkline migration show ${shortId(id)}`);
+        else
+          printText(
+            `the disk move is queued; see its progress with: ${commandLine`trunkline migration show ${shortId(id)}`}`,
+          );
         return;
       }
       const report = await followDiskMove(client, request, printer, interrupt.signal);

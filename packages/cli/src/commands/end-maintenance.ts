@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName } from "@trunkline/model";
 import type { Batch } from "@trunkline/model";
 import type { AnswerOf, Client } from "@trunkline/api";
 import { withClient } from "../access/open-client.ts";
@@ -52,7 +52,7 @@ async function endAndReturn(name: string, options: ExitOptions): Promise<void> {
       printText(returnedText(name, batch, options.verbose));
       for (const { name: vm, disk, from, to } of movedDisks)
         printText(
-          `disk ${disk} of ${vm} stays in the storage pool ${to}. To move it back: trunkline disk move ${vm} ${disk} --to ${from}`,
+          `disk ${disk} of ${vm} stays in the storage pool ${to}. To move it back: ${commandLine`trunkline disk move ${vm} ${disk} --to ${from}`}`,
         );
     }
     if (batch !== null && batch.state !== "completed" && batch.state !== "running") process.exitCode = exitCode.failed;

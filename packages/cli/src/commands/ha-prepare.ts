@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { InputOf } from "@trunkline/api";
-import { TrunklineError, countText, hostName } from "@trunkline/model";
+import { TrunklineError, commandLine, countText, hostName } from "@trunkline/model";
 import type { HostName, LeaseSetup } from "@trunkline/model";
 import { confirm } from "../access/confirm.ts";
 import type { ConfirmOptions } from "../access/confirm.ts";
@@ -105,7 +105,7 @@ async function joined(
       ? "sanlock has not joined; see on the host: journalctl -u trunkline-lease -u sanlock"
       : (setup.why ?? `${other} does not see its lease, so ${setup.path} is not the same storage on both`);
   throw new TrunklineError("lease.refused", `${host}: ${why}`, {
-    hint: `To restore the files of the host: trunkline failover prepare --undo ${host}`,
+    hint: `To restore the files of the host: ${commandLine`trunkline failover prepare --undo ${host}`}`,
   });
 }
 

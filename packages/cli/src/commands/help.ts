@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { Command, CommanderError } from "commander";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import { indexRows, pageText } from "../output/page-text.ts";
 import { printDocument, printJson, printText } from "../output/print.ts";
 import { pageFiles, topicAliases } from "../pages.ts";
@@ -71,7 +71,9 @@ function unknownTopic(words: readonly string[], known: readonly string[]): Trunk
   const near = nearestTo(words[0] ?? "", known);
   return new TrunklineError("usage.invalid", `there is no command or page "${words.join(" ")}"`, {
     hint:
-      near === undefined ? "List all commands and pages with: trunkline help" : `Did you mean: trunkline help ${near}`,
+      near === undefined
+        ? "List all commands and pages with: trunkline help"
+        : `Did you mean: ${commandLine`trunkline help ${near}`}`,
   });
 }
 

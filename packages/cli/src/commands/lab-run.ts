@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { LabError, labMachineCommand, labMachines, listLabs } from "@trunkline/lab";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 
 /**
  * @param stdout file descriptor of this process that receives the output.
@@ -16,7 +16,7 @@ export async function runOnMachine(
   const words = command[0] === "--" ? command.slice(1) : command;
   if (words.length === 0)
     throw new TrunklineError("usage.invalid", `the command for ${machine} is missing`, {
-      hint: `For example: trunkline lab run ${machine} hostname`,
+      hint: `For example: ${commandLine`trunkline lab run ${machine} hostname`}`,
     });
   const [file = "", ...argv] = [...labMachineCommand(labOf(lab, machine), machine), ...words];
   const child = spawn(file, argv, { stdio: [0, stdout, 2] });
@@ -42,7 +42,7 @@ function labOf(named: string | undefined, machine: string): string {
   if (only !== undefined && another === undefined) return only;
   if (only !== undefined)
     throw new TrunklineError("usage.invalid", `several labs have a machine named "${machine}": ${having.join(", ")}`, {
-      hint: `Choose one: trunkline --lab ${only} lab run ${machine} …`,
+      hint: `Choose one: ${commandLine`trunkline --lab ${only} lab run ${machine}`} …`,
     });
   const known = labs.map((lab) => `${lab} has ${labMachines(lab).join(", ")}`);
   throw new LabError("lab.not-found", `no lab has a machine named "${machine}"`, {

@@ -51,7 +51,7 @@ async function linux(options: GlobalOptions & { readonly lab: string }): Promise
   if (options.json === true) printJson({ steps });
   else
     printText(
-      `\nTry more commands with: trunkline lab run adm trunkline --help; remove the lab with: trunkline --lab ${options.lab} lab down`,
+      `\nTry more commands with: trunkline lab run adm trunkline --help; remove the lab with: ${commandLine`trunkline --lab ${options.lab} lab down`}`,
     );
   process.exitCode = steps.at(-1)?.exitCode ?? exitCode.success;
 }
@@ -232,7 +232,8 @@ function statusText(status: Status): string {
 const agentsText = (agents: Status["snmp"]): string =>
   [
     "Add the switches with:",
-    ...agents.map(({ name, address, communityFile }) =>
-      commandLine(["trunkline", "switch", "add", name, "--address", address, "--community-file", communityFile]),
+    ...agents.map(
+      ({ name, address, communityFile }) =>
+        commandLine`trunkline switch add ${name} --address ${address} --community-file ${communityFile}`,
     ),
   ].join("\n  ");

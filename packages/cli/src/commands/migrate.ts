@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import pc from "picocolors";
 import type { Client } from "@trunkline/api";
-import { TrunklineError, freeMemoryText, hostName, transportText } from "@trunkline/model";
+import { TrunklineError, commandLine, freeMemoryText, hostName, transportText } from "@trunkline/model";
 import type { MovePreview, MoveReport } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -79,7 +79,7 @@ async function startOnly(client: Client, input: MoveSpec, isEmbedded: boolean, c
     const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
     await client.call("moves.cancel", { params: { id } }, callOptions);
     throw new TrunklineError("move.cancelled", `the migration of ${input.vm} to ${target} was cancelled`, {
-      hint: `See how it ended with: trunkline migration show ${id}`,
+      hint: `See how it ended with: ${commandLine`trunkline migration show ${id}`}`,
       details: { moveId: id },
     });
   }
@@ -91,7 +91,7 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
     if (options.json === true) printJson({ ...report, outcome: "queued" });
     else
       printText(
-        `the migration to ${report.target} is queued; see its progress with: trunkline migration show ${shortId(report.moveId)}`,
+        `the migration to ${report.target} is queued; see its progress with: ${commandLine`trunkline migration show ${shortId(report.moveId)}`}`,
       );
     return;
   }

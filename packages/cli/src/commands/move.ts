@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client, DiskMove } from "@trunkline/api";
 import { isCancellable, isDiskMoveCancellable } from "@trunkline/migration";
-import { TrunklineError, hostName, table, listText } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName, listText, table } from "@trunkline/model";
 import type { WaitReason } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -230,7 +230,7 @@ async function cancel(text: string, options: GlobalOptions): Promise<void> {
     if (options.json === true) printJson({ moveId: id, cancelRequested: true, state: state.phase });
     else
       printText(
-        `the ${nounOf(move)} of ${request.vmName} is being cancelled; see its progress with: trunkline migration show ${shortId(id)}`,
+        `the ${nounOf(move)} of ${request.vmName} is being cancelled; see its progress with: ${commandLine`trunkline migration show ${shortId(id)}`}`,
       );
   });
 }
@@ -267,7 +267,7 @@ async function interruptHolder(move: AnyMove, otherVms: readonly string[], optio
   if (options.json === true) printJson({ moveId: id, cancelRequested: true, pid: holder.pid });
   else
     printText(
-      `process ${holder.pid} is cancelling the ${nounOf(move)} of ${vmName}; see its progress with: trunkline migration show ${shortId(id)}`,
+      `process ${holder.pid} is cancelling the ${nounOf(move)} of ${vmName}; see its progress with: ${commandLine`trunkline migration show ${shortId(id)}`}`,
     );
 }
 

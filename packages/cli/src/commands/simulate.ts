@@ -6,7 +6,7 @@ import { Option } from "commander";
 import type { Command } from "commander";
 import { faultLevels } from "@trunkline/api";
 import type { FaultLevel } from "@trunkline/api";
-import { TrunklineError, countText } from "@trunkline/model";
+import { TrunklineError, commandLine, countText } from "@trunkline/model";
 import { crashRuns, scenarioNames } from "@trunkline/crash-runs";
 import {
   expectedLog,
@@ -151,7 +151,7 @@ async function simulate(scenario: string, options: SimulateOptions): Promise<voi
   process.exitCode = violations.length === 0 ? exitCode.success : exitCode.failed;
 }
 
-const replayOf = (scenario: string, seed: number): string => `trunkline simulate ${scenario} --seed ${seed}`;
+const replayOf = (scenario: string, seed: number): string => commandLine`trunkline simulate ${scenario} --seed ${seed}`;
 
 function numberOf(option: string, text: string): number {
   if (!/^\d{1,9}$/.test(text))

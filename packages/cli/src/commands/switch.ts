@@ -131,7 +131,7 @@ async function add(name: string, options: AddOptions): Promise<void> {
   const switchRegistry = registryOf(options);
   if (switchRegistry.list().has(name))
     throw new TrunklineError("switch.exists", `there is already a switch "${name}"`, {
-      hint: `To change its login, remove the switch and add it again: ${commandLine(["trunkline", "switch", "remove", name])}`,
+      hint: `To change its login, remove the switch and add it again: ${commandLine`trunkline switch remove ${name}`}`,
     });
   const access = readSwitchAccess(options.address ?? name, options);
   const answer = options.check ? await ask(access) : undefined;

@@ -1,4 +1,4 @@
-import { hostName, TrunklineError, vmsNamed } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName, vmsNamed } from "@trunkline/model";
 import type { StartPlan, VmId, VmPowerAction, VmPowerResult } from "@trunkline/model";
 import type { Command } from "commander";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -86,7 +86,7 @@ async function stop(action: keyof typeof stops, wanted: string, { mayVanish, ...
 async function autostart(wanted: string, state: string, options: GlobalOptions): Promise<void> {
   if (state !== "on" && state !== "off")
     throw new TrunklineError("usage.invalid", `autostart must be on or off, not "${state}"`, {
-      hint: `trunkline vm autostart ${wanted} on`,
+      hint: commandLine`trunkline vm autostart ${wanted} on`,
     });
   await withClient(options, { acts: true }, async (opened) => {
     const id = await idOf(opened, wanted);

@@ -1,6 +1,13 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
-import { isInStandby, storageLockOf, TrunklineError, vmsNamed, withoutMigrationCopies } from "@trunkline/model";
+import {
+  TrunklineError,
+  commandLine,
+  isInStandby,
+  storageLockOf,
+  vmsNamed,
+  withoutMigrationCopies,
+} from "@trunkline/model";
 import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement, VmTraffic } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -92,7 +99,7 @@ function stoppedVm({ vms }: Snapshot, wanted: string): VmObservation {
   const running = found.find(({ power }) => power !== "shutoff" && power !== "crashed");
   if (running !== undefined)
     throw new TrunklineError("usage.invalid", `${wanted} already runs on ${running.host}`, {
-      hint: `List other hosts for it with: trunkline vm targets ${wanted}`,
+      hint: `List other hosts for it with: ${commandLine`trunkline vm targets ${wanted}`}`,
     });
   const [vm, other] = found;
   if (vm === undefined) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);

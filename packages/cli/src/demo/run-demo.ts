@@ -50,7 +50,7 @@ export async function serveDemo(options: ServeOptions): Promise<void> {
         else {
           printText("Open this link, and play the stories on the first page:");
           process.stdout.write(`\n    ${link}\n\n`);
-          printText(`Commands such as "vm list" use this cluster if you add: ${commandLine(["--state", stateFolder])}`);
+          printText(`Commands such as "vm list" use this cluster if you add: ${commandLine`--state ${stateFolder}`}`);
           printText("The hosts and VMs exist only in this process. Ctrl-C ends it.");
         }
       },

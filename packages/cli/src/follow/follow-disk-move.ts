@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Client, DiskMove, InputOf } from "@trunkline/api";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { DiskMoveReport, MoveId } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { MovePrinter } from "../output/progress.ts";
@@ -50,7 +50,7 @@ export async function followDiskMove(
   });
   if (report !== null) return report;
   throw new TrunklineError("move.unsettled", `it is unknown which image ${request.vmName} uses`, {
-    hint: `The controller asks again. See the result with: trunkline migration show ${request.id}`,
+    hint: `The controller asks again. See the result with: ${commandLine`trunkline migration show ${request.id}`}`,
   });
 }
 

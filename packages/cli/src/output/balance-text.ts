@@ -1,4 +1,4 @@
-import { countText, effectText, table } from "@trunkline/model";
+import { commandLine, countText, effectText, table } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
 import { percent, roughly } from "./units.ts";
 
@@ -65,7 +65,7 @@ export function firstPlaceText(
   const lines = closed.map(({ host, why }) => `  not on ${host}: ${why}`);
   if (best === null) return ["no host can take the VM", ...lines].join("\n");
   return [
-    `best host: ${best}; start the VM with: virsh -c '${uri}' start …`,
+    `best host: ${best}; start the VM with: ${commandLine`virsh -c ${uri ?? "URI"} start`} …`,
     "",
     table(hosts, placeColumns),
     ...lines,

@@ -1,6 +1,6 @@
 import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
-import { countText } from "@trunkline/model";
+import { commandLine, countText } from "@trunkline/model";
 import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, Snapshot } from "@trunkline/model";
 import { hasCurrentData } from "@trunkline/scheduler";
 import { batchLines, batchText, planSummaryLines, vmStateText } from "./batch-text.ts";
@@ -68,8 +68,8 @@ function evacuationText({ host, state, vms, containers = [] }: Evacuation, snaps
           ...(vms.some(({ blockedSince }) => blockedSince !== undefined)
             ? ["  A running controller continues by itself as soon as a host can take a VM."]
             : []),
-          `  Choose one option for each, then enter maintenance again: trunkline host maintenance enter ${host}`,
-          `  Or end maintenance with: trunkline host maintenance exit ${host}`,
+          `  Choose one option for each, then enter maintenance again: ${commandLine`trunkline host maintenance enter ${host}`}`,
+          `  Or end maintenance with: ${commandLine`trunkline host maintenance exit ${host}`}`,
         ]
       : [];
   const cutOff = vms.filter(({ reached }) => reached === false).map(({ name }) => name);
@@ -83,8 +83,11 @@ function evacuationText({ host, state, vms, containers = [] }: Evacuation, snaps
 /** The result of `maintenance enter`, with the command that ends it. */
 export function enteredText(evacuation: Evacuation): string {
   const { host, state, vms } = evacuation;
-  const option = vms.some((vm) => vm.state === "moved") ? " --return" : "";
-  const next = state === "done" ? [`  end maintenance with: trunkline host maintenance exit ${host}${option}`] : [];
+  const option = { "--return": vms.some((vm) => vm.state === "moved") };
+  const next =
+    state === "done"
+      ? [`  end maintenance with: ${commandLine`trunkline host maintenance exit ${host} ${option}`}`]
+      : [];
   return [evacuationText(evacuation), ...next].join("\n");
 }
 
@@ -106,7 +109,7 @@ function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "re
   if (returning?.state === "running" || away.length === 0) return [];
   return [
     `  ${countText(away.length, "VM")} left because of maintenance: ${away.map(({ name }) => name).join(", ")}`,
-    `  migrate them back with: trunkline host maintenance exit ${host} --return`,
+    `  migrate them back with: ${commandLine`trunkline host maintenance exit ${host} --return`}`,
   ];
 }
 

@@ -1,4 +1,4 @@
-import { countText, failoverVerdicts, listText, table } from "@trunkline/model";
+import { commandLine, countText, failoverVerdicts, listText, table } from "@trunkline/model";
 import type {
   Column,
   FailoverPlan,
@@ -120,7 +120,8 @@ function nextText(
   now: string,
 ): string {
   if (isAlive === true) return `  ${host} still runs: check its libvirt and its management network`;
-  if (phase === "unproven") return `  if you are sure that ${host} is off: trunkline host confirm-off ${host}`;
+  if (phase === "unproven")
+    return `  if you are sure that ${host} is off: ${commandLine`trunkline host confirm-off ${host}`}`;
   if (automation !== "automatic" || (phase !== "silent" && phase !== "suspect")) return "";
   if (by === "person") return "";
   if (by === "lease")

@@ -1,6 +1,6 @@
 /** Texts of checks, predictions and reports of migrations. */
 import pc from "picocolors";
-import { countText, isBlocked, transportText, unknownChecksText, unknownsText } from "@trunkline/model";
+import { commandLine, countText, isBlocked, transportText, unknownChecksText, unknownsText } from "@trunkline/model";
 import type {
   Accuracy,
   CheaperTime,
@@ -126,7 +126,7 @@ export function reportText(report: MoveReport, verbose = false): string {
     ...(verbose && network !== undefined ? networkLines(network) : []),
     ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
     ...(!verbose && wasRecorded(report)
-      ? [pc.dim(`  details: trunkline migration show ${shortId(report.moveId)}`)]
+      ? [pc.dim(`  details: ${commandLine`trunkline migration show ${shortId(report.moveId)}`}`)]
       : []),
   ].join("\n");
 }

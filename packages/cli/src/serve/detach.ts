@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { makeFolder } from "@trunkline/config";
 import { journalHolder, startTimeOf } from "@trunkline/store";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import { announced } from "../access/running-service.ts";
 import { limits } from "../limits.ts";
 import { note, printJson } from "../output/print.ts";
@@ -105,8 +105,8 @@ function printStarted(
     [
       ["Log in with", existsSync(tokenFile) ? `the token in ${tokenFile}` : undefined],
       ["Log file", log],
-      ["List the VMs", `trunkline vm list --state ${folder}`],
-      ["Stop it", `trunkline serve --stop --state ${folder}`],
+      ["List the VMs", commandLine`trunkline vm list --state ${folder}`],
+      ["Stop it", commandLine`trunkline serve --stop --state ${folder}`],
     ],
     "List the VMs".length,
   );

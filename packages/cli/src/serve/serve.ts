@@ -16,7 +16,7 @@ import { StoreWatch } from "@trunkline/controller";
 import type { Collector, Service } from "@trunkline/controller";
 import { ServedCertificate, createAdminToken, listen, mintCredential } from "@trunkline/server";
 import type { MintedCredential, Stories } from "@trunkline/server";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { SimulatedCluster, demoCluster } from "@trunkline/simulator";
@@ -352,7 +352,7 @@ function printStart({ options, config, folder, storedIn, url, adminToken, world,
       ? "There are no hosts yet. Add one with: trunkline host add HOST"
       : `Hosts: ${hosts.join(", ")}.`,
   );
-  if (simulated) note(`Use it with: trunkline --state ${folder} vm list`);
+  if (simulated) note(`Use it with: ${commandLine`trunkline --state ${folder} vm list`}`);
 }
 
 interface StopSignals {

@@ -4,7 +4,7 @@
  */
 import { isDiskMoveInDoubt, isDiskMoveOver } from "@trunkline/migration";
 import type { DiskMoveEvent } from "@trunkline/migration";
-import { TrunklineError, isBlocked, messageOf, taskId } from "@trunkline/model";
+import { TrunklineError, commandLine, isBlocked, messageOf, taskId } from "@trunkline/model";
 import type {
   DiskMovePrediction,
   DiskMoveReport,
@@ -97,7 +97,7 @@ export class DiskMoveQueue implements OtherWork {
     const other = this.#all().find(({ request }) => request.vm === vm && request.disk === disk);
     if (other !== undefined)
       throw new TrunklineError("vm.busy", `${disk} of ${vmName} is already being moved to ${other.request.to}`, {
-        hint: `Cancel that disk move first: trunkline migration cancel ${other.request.id}`,
+        hint: `Cancel that disk move first: ${commandLine`trunkline migration cancel ${other.request.id}`}`,
         details: { moveId: other.request.id },
       });
     await this.#options.store.disks.putMove(move);

@@ -79,7 +79,7 @@ async function whyOtherFile(
   const now: ImagePlace = current?.place ?? { kind: "unseen", why: noShell };
   if (now.kind === "unseen") return `${host} could not identify the file: ${now.why}`;
   if (now.kind === "absent")
-    return `${host} does not find the file. To remove it from the list: ${commandLine(["trunkline", "disk", "leftovers", "--remove", id])}`;
+    return `${host} does not find the file. To remove it from the list: ${commandLine`trunkline disk leftovers --remove ${id}`}`;
   return isUnchangedFile(before, now) ? undefined : "the file was changed or replaced after the VM left it";
 }
 
@@ -94,7 +94,7 @@ async function whyOtherCephImage(
   const now = await placeOfCephImage(files, ceph, signal);
   if (now.kind === "unseen") return `${host} could not identify the image: ${now.why}`;
   if (now.kind === "absent")
-    return `Ceph has no such image. To remove it from the list: ${commandLine(["trunkline", "disk", "leftovers", "--remove", id])}`;
+    return `Ceph has no such image. To remove it from the list: ${commandLine`trunkline disk leftovers --remove ${id}`}`;
   if (now.kind !== "network" || now.id !== before.id || now.modifiedAt !== before.modifiedAt)
     return "the image was changed or replaced after the VM left it";
   return undefined;

@@ -18,6 +18,6 @@ export async function freeMemoryOf(
   const bytes = await hypervisor.unreportedFreeBytes?.(id, signal).catch(() => undefined);
   if (bytes === undefined || bytes < Math.max(limits.leastBytes, memoryInUseBytes * limits.leastShare))
     return undefined;
-  const fix = commandLine(["virt-xml", "-c", "qemu:///system", name, "--edit", "--memballoon", "freePageReporting=on"]);
+  const fix = commandLine`virt-xml -c qemu:///system ${name} --edit --memballoon freePageReporting=on`;
   return { bytes, share: Math.min(1, bytes / memoryInUseBytes), fix };
 }

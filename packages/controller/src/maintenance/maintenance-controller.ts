@@ -31,7 +31,7 @@ import type {
   VerdictOf,
   WantedMove,
 } from "@trunkline/scheduler";
-import { assert, defined, evacuationTaskId, holdsMemory, messageOf, taskId } from "@trunkline/model";
+import { assert, commandLine, defined, evacuationTaskId, holdsMemory, messageOf, taskId } from "@trunkline/model";
 import type {
   EvacuatedVm,
   Evacuation,
@@ -244,7 +244,9 @@ export class MaintenanceController {
     const other = holds.find((hold) => hold.kind === "maintenance" && hold.by !== "operator");
     if (other === undefined) return await this.exit(host, by);
     const hint =
-      task.parent === null ? `To end this: ${other.fix}` : `Cancel its parent: trunkline task cancel ${task.parent}`;
+      task.parent === null
+        ? `To end this: ${other.fix}`
+        : `Cancel its parent: ${commandLine`trunkline task cancel ${task.parent}`}`;
     throw notCancellable(task, `${host} must be emptied: ${other.why}`, hint);
   }
 

@@ -122,7 +122,7 @@ export class VmReturns {
       const move = unfinished.all().find(({ vm, source }) => source === host && away.has(vm));
       if (move === undefined) return;
       if (world.clock.nowMs() >= endMs) {
-        const again = commandLine(["trunkline", "host", "maintenance", "exit", host, "--return"]);
+        const again = commandLine`trunkline host maintenance exit ${host} --return`;
         const why = `${move.vmName} is still being migrated to ${move.target}. When this has ended, run: ${again}`;
         throw new TrunklineError("vm.busy", why);
       }

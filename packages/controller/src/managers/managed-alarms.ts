@@ -2,7 +2,7 @@
  * Provides the alarms about managers and their clusters. It notes each change of a VM's host, whoever caused it, and
  * checks the change until it has proven harmless.
  */
-import { managerProductNames, messageOf } from "@trunkline/model";
+import { commandLine, managerProductNames, messageOf } from "@trunkline/model";
 import type { Alarm, ManagedVm, ManagerReading, Snapshot, VmId } from "@trunkline/model";
 import type { ManagedCluster, World } from "@trunkline/ports";
 import { askManagedFabric } from "../network/fabric-view.ts";
@@ -114,7 +114,7 @@ function leftLocks({ vms, readAt }: ManagerReading, { lockedSince }: History): r
     const since = lockedSince.get(id);
     if (since === undefined || Date.parse(readAt) - Date.parse(since) < limits.lockMs) return [];
     const title = `${name} is locked for a migration, but no migration is running`;
-    const why = `Trunkline never unlocks a VM. Check that only ${host} runs the VM, then enter there: qm unlock ${key}`;
+    const why = `Trunkline never unlocks a VM. Check that only ${host} runs the VM, then enter there: ${commandLine`qm unlock ${key}`}`;
     return [{ id: `vm-locked:${id}`, kind: "vm-locked", severity: "warning", title, why, since, vm: id, host }];
   });
 }

@@ -3,7 +3,7 @@
  * Trunkline. No rule contradicts another one, and none moves a guest. Pure.
  */
 import { companionsOf } from "@trunkline/migration";
-import { append, countText, grouped, listText } from "@trunkline/model";
+import { append, commandLine, countText, grouped, listText, printable } from "@trunkline/model";
 import type { HostName, ManagedRule, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
 
@@ -121,17 +121,19 @@ function proxmoxCommands(reading: ManagerReading, ban: Ban): string {
   const commands =
     Number.parseInt(reading.version, 10) < 9
       ? [
-          `ha-manager groupadd ${name} --nodes ${allowed.join()} --restricted 1`,
-          ...ids.map((id) => `ha-manager set ${id} --group ${name}`),
+          commandLine`ha-manager groupadd ${name} --nodes ${allowed.join()} --restricted 1`,
+          ...ids.map((id) => commandLine`ha-manager set ${id} --group ${name}`),
         ]
-      : [`ha-manager rules add node-affinity ${name} --resources ${ids.join()} --nodes ${allowed.join()} --strict 1`];
+      : [
+          commandLine`ha-manager rules add node-affinity ${name} --resources ${ids.join()} --nodes ${allowed.join()} --strict 1`,
+        ];
   return `${allowed.length === 1 ? "(HA then has no other node for a restart) " : ""}with: ${commands.join(" && ")}`;
 }
 
 /** VMs are selected by their ID, because names need not be unique. */
 function vsphereCommands({ cluster }: ManagerReading, ban: Ban): string {
   const quoted = (...words: readonly string[]): string =>
-    words.map((word) => `'${word.replaceAll(/['\u2018-\u201B]/g, "$&$&")}'`).join();
+    words.map((word) => `'${printable(word).replaceAll(/['\u2018-\u201B]/g, "$&$&")}'`).join();
   const name = nameOf(ban);
   const [vms, hosts, place] = [quoted(`${name}-vms`), quoted(`${name}-hosts`), `-Cluster ${quoted(cluster)}`];
   const commands = [

@@ -212,7 +212,7 @@ function snapshotCheck(
   if (first === undefined)
     return { ...known, severity: "pass", message: `${countText(count, "snapshot")} of ${vmName} restored on ${host}` };
   const message = `${host} does not list ${countText(failed.length, "snapshot")} of ${vmName}: ${namesOf(failed)}. Their data is unchanged, and Trunkline will try to restore them again. ${messageOf(first.error)}`;
-  const fix = `on ${host}: ${commandLine(["virsh", "snapshot-list", vmName, "--tree"])}`;
+  const fix = `on ${host}: ${commandLine`virsh snapshot-list ${vmName} --tree`}`;
   return { ...known, severity: "warn", message, fix };
 }
 
@@ -229,7 +229,7 @@ function checkpointCheck(
     return { ...known, severity: "pass", message };
   }
   const message = `could not restore ${countText(failed.length, "checkpoint")} of ${vmName} (${namesOf(failed)}), so the next incremental backup will fail: ${messageOf(first.error)}`;
-  const fix = `make a full backup; list the remaining checkpoints on ${host}: ${commandLine(["virsh", "checkpoint-list", vmName])}`;
+  const fix = `make a full backup; list the remaining checkpoints on ${host}: ${commandLine`virsh checkpoint-list ${vmName}`}`;
   return { ...known, severity: "warn", message, fix };
 }
 

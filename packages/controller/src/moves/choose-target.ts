@@ -10,7 +10,7 @@ import {
   worseText,
 } from "@trunkline/scheduler";
 import type { Arrival, Candidate } from "@trunkline/scheduler";
-import { doubtsOf, isBlocked, TrunklineError, unknownsOf, unknownsText } from "@trunkline/model";
+import { TrunklineError, commandLine, doubtsOf, isBlocked, unknownsOf, unknownsText } from "@trunkline/model";
 import type {
   CheckResult,
   HostName,
@@ -69,7 +69,7 @@ async function chooseTarget(
   const isOff = vm.power === "shutoff" && options.allowOffline === true;
   if (vm.power !== "running" && vm.power !== "paused" && !isOff)
     throw new TrunklineError("move.refused", `${vm.name} is not running (${vm.power}), so it cannot be migrated live`, {
-      hint: `Find the best host to start the VM with: trunkline vm place ${vm.name}`,
+      hint: `Find the best host to start the VM with: ${commandLine`trunkline vm place ${vm.name}`}`,
     });
   const { fit, unfit, asleep } = candidatesFor(
     withoutRoom(vm),
@@ -165,7 +165,7 @@ function nowhere(vm: VmObservation, others: readonly OtherTarget[], spare: HostN
         ? `${spare} has room, but cannot be checked in standby. Without --dry-run, Trunkline wakes it.`
         : others.length === 0
           ? "Add another host with: trunkline host add NAME"
-          : `Show how to solve the problems of a host with: trunkline migrate ${vm.name} --to HOST --dry-run`,
+          : `Show how to solve the problems of a host with: ${commandLine`trunkline migrate ${vm.name} --to HOST --dry-run`}`,
     details: { vm: vm.name, hosts: others.map(({ host, why }) => `${host}: ${why.join("; ")}`) },
   });
 }

@@ -95,7 +95,7 @@ function resultOf({ vmName, target }: MoveRequest, disk: DiskCopy, kept: Kept | 
     message: `an incomplete copy of ${disk.path} may remain on ${target} and was not removed: ${kept.why}`,
     fix: kept.isOurs
       ? "see whether anything needs the file: trunkline disk leftovers"
-      : `find out whose file it is; on both hosts: ${commandLine(["stat", "-Lc", "%i %s %y", disk.path])}`,
+      : `find out whose file it is; on both hosts: ${commandLine`stat -Lc ${"%i %s %y"} ${disk.path}`}`,
   };
 }
 

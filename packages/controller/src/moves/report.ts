@@ -219,7 +219,7 @@ function placeEvidence(state: MoveState, request: MoveRequest): readonly CheckRe
         severity: "warn",
         subject: vmName,
         message: `${vmName} ran before the migration, but is paused on ${target} (${state.pauseReason}). ${source} has no copy${note}`,
-        fix: `remove the cause of the pause, then run: ${commandLine(["trunkline", "vm", "resume", vmName])}`,
+        fix: `remove the cause of the pause, then run: ${commandLine`trunkline vm resume ${vmName}`}`,
       },
     ];
   const message = (request.manager === undefined ? place : `the manager reports ${vmName} on ${target}`) + note;

@@ -75,7 +75,7 @@ async function startWithHost(
     return { ...known, severity: "pass", message: `${vmName} starts with ${target.host}, as before with ${source}` };
   } catch (error) {
     const message = `${vmName} started with ${source}, but autostart could not be enabled on ${target.host}: ${messageOf(error)}`;
-    const fix = `on ${target.host}: ${commandLine(["virsh", "autostart", vmName])}`;
+    const fix = `on ${target.host}: ${commandLine`virsh autostart ${vmName}`}`;
     return { ...known, severity: "warn", message, fix };
   }
 }
@@ -90,7 +90,7 @@ function comparison(
   if (changed.length === 0) return [];
   const reported = changed.map((name) => `${name} was ${shown(before[name])} and is ${shown(after[name])}`);
   const message = `the stored definition of ${vmName} changed during the migration, which affects its next start: ${reported.join("; ")}`;
-  const fix = `on ${target}: ${commandLine(["virsh", "edit", vmName])}`;
+  const fix = `on ${target}: ${commandLine`virsh edit ${vmName}`}`;
   return [{ rule: "stored-definition", subject: vmName, severity: "warn", message, fix }];
 }
 
@@ -103,5 +103,5 @@ const unread = ({ vmName, target }: MoveRequest, why: string): CheckResult => ({
   subject: vmName,
   severity: "unknown",
   message: `could not compare the stored definition of ${vmName} before and after the migration: ${why}`,
-  fix: `on ${target}: ${commandLine(["virsh", "dominfo", vmName])}`,
+  fix: `on ${target}: ${commandLine`virsh dominfo ${vmName}`}`,
 });

@@ -17,7 +17,7 @@ import {
   withPart,
 } from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
-import { defined, listText, messageOf, openStandbyTask, TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine, defined, listText, messageOf, openStandbyTask } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAutomation, StandbyPhase, TaskRecord } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
@@ -194,7 +194,11 @@ export class StandbyController {
   async cancelStandby(host: HostName, task: TaskRecord, by: string): Promise<void> {
     const { intents, maintenance, world } = this.#options;
     if (task.parent !== null)
-      throw notCancellable(task, "it is part of an update", `Cancel its parent: trunkline task cancel ${task.parent}`);
+      throw notCancellable(
+        task,
+        "it is part of an update",
+        `Cancel its parent: ${commandLine`trunkline task cancel ${task.parent}`}`,
+      );
     await this.#runner.change(async () => {
       const standby = this.known(host);
       if (standby.phase !== "emptying")

@@ -1,5 +1,5 @@
 /** Finds, lists and cancels tasks of every kind. `task-kinds.ts` has what differs between the kinds. */
-import { TrunklineError, isTaskOpen, newTask, taskKey } from "@trunkline/model";
+import { TrunklineError, commandLine, isTaskOpen, newTask, taskKey } from "@trunkline/model";
 import type { TaskKindName, TaskRecord } from "@trunkline/model";
 import type { Clock, TaskRecords } from "@trunkline/ports";
 import type { TaskPlane } from "../plane/task-plane.ts";
@@ -138,5 +138,5 @@ export class Tasks implements TaskPlane {
 
 export const notCancellable = ({ id }: Pick<TaskRecord, "id">, why: string, hint?: string): TrunklineError =>
   new TrunklineError("task.not-cancellable", `the task ${id} cannot be cancelled: ${why}`, {
-    hint: hint ?? `Wait for its end with: trunkline task wait ${id}`,
+    hint: hint ?? `Wait for its end with: ${commandLine`trunkline task wait ${id}`}`,
   });

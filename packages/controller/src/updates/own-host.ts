@@ -1,5 +1,5 @@
 /** The host on which the controller itself runs. It can be updated if the controller starts again with it. */
-import { messageOf } from "@trunkline/model";
+import { commandLine, messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
@@ -39,7 +39,7 @@ export async function whyNotOwnHost({ localMachine }: World, signal: AbortSignal
   if (localMachine === undefined) return what;
   try {
     const isEnabled = await localMachine.isServiceEnabled(service, signal);
-    return isEnabled ? null : `${what}; enable its service: systemctl enable ${service}`;
+    return isEnabled ? null : `${what}; enable its service: ${commandLine`systemctl enable ${service}`}`;
   } catch (error) {
     signal.throwIfAborted();
     return `${what}: ${messageOf(error)}`;

@@ -29,7 +29,7 @@ import {
   withoutReturn,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
-import { TrunklineError, defined, messageOf, taskId, taskOfUpdate, holdsMemory } from "@trunkline/model";
+import { TrunklineError, commandLine, defined, holdsMemory, messageOf, taskId, taskOfUpdate } from "@trunkline/model";
 import type {
   ClusterEvent,
   HostName,
@@ -211,7 +211,7 @@ export class UpdateController implements UpdatePlane {
     const failed = last?.hosts.find(({ host, phase }) => phase === "failed" && this.#isHeldForUpdate(host));
     if (failed === undefined) return;
     throw new TrunklineError("update.refused", `${failed.host} is still out of service after its failed update`, {
-      hint: `Continue the last run with: trunkline host update continue; or take the host back with: trunkline host maintenance exit ${failed.host}`,
+      hint: `Continue the last run with: trunkline host update continue; or take the host back with: ${commandLine`trunkline host maintenance exit ${failed.host}`}`,
     });
   }
 
@@ -261,13 +261,13 @@ export class UpdateController implements UpdatePlane {
       if (run === undefined || updated === undefined || !this.#isHeldForUpdate(host)) return;
       if (updated.phase !== "failed")
         throw new TrunklineError("update.refused", `${host} is being updated`, {
-          hint: `Stop the update first: trunkline host update stop ${run.id}`,
+          hint: `Stop the update first: ${commandLine`trunkline host update stop ${run.id}`}`,
         });
       if (updated.orders.length > 0 && (updated.failedIn === "rebooting" || updated.failedIn === "emptying")) {
         const bootId = await this.#options.world.software(host).bootId(signal);
         if (bootId === updated.before?.bootId)
           throw new TrunklineError("update.refused", `${host} was ordered to reboot and may still do so`, {
-            hint: `Reboot it by hand, then continue with: trunkline host update continue ${run.id}`,
+            hint: `Reboot it by hand, then continue with: ${commandLine`trunkline host update continue ${run.id}`}`,
           });
       }
       await this.#setAutostart(updated, true, signal);

@@ -1,4 +1,5 @@
 /** Repair commands for EVPN switches, in the syntax of their platform if known. */
+import { commandLine } from "@trunkline/model";
 import { isNextIgnored } from "./tables.ts";
 import type { EvpnMac, EvpnTable } from "./tables.ts";
 
@@ -23,7 +24,8 @@ export function clearDuplicate(
   const next = tables.filter((other) => other.device !== device && isNextIgnored(other, mac));
   const places = [device, ...next.map((other) => other.device)].map((name) => `on ${name}`).join(", then ");
   const first = `make sure that no other machine has ${mac}; then`;
-  if (platform === undefined) return `${first} ${places}: vtysh -c 'clear evpn dup-addr vni ${vni} mac ${mac}'`;
+  if (platform === undefined)
+    return `${first} ${places}: ${commandLine`vtysh -c ${`clear evpn dup-addr vni ${vni} mac ${mac}`}`}`;
   return platform === "nx-os"
     ? `${first} release the address ${places}`
     : `${first} ${places}: ${clearing[platform](mac)}`;
@@ -31,8 +33,10 @@ export function clearDuplicate(
 
 export const forget = ({ device, platform }: Speaker, mac: string, port: string): string =>
   platform === undefined
-    ? `on ${device}: bridge fdb del ${mac} dev ${port} master`
+    ? `on ${device}: ${commandLine`bridge fdb del ${mac} dev ${port} master`}`
     : `remove the entry for ${mac} at ${port} from the MAC table of ${device}`;
 
 export const askFrom = ({ device, platform }: Speaker, address: string): string =>
-  platform === undefined ? `on ${device}: ping -c 3 ${address}` : `ping ${address} from ${device}, in the VM's VRF`;
+  platform === undefined
+    ? `on ${device}: ${commandLine`ping -c 3 ${address}`}`
+    : `ping ${address} from ${device}, in the VM's VRF`;

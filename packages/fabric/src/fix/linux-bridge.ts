@@ -3,7 +3,7 @@
  * VLAN of untagged frames. A VLAN that loses `pvid` is added again so that its frames are sent tagged. Each filter is a
  * separate chain in Trunkline's own table, so it can be removed completely.
  */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
 import { pvidOf, untaggedVlan } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
@@ -44,12 +44,12 @@ function commandsFor(fabric: Fabric, change: ConfigChange): readonly string[] {
     case "remove-vlans":
     case "set-native":
     case "set-vlans":
-      return vlanLines(shellWord(vlanPortOf(fabric, change.port)), change.before, vlansAfter(change), change);
+      return vlanLines(vlanPortOf(fabric, change.port), change.before, vlansAfter(change), change);
     case "define-vlan":
     case "undefine-vlan":
       return [];
     case "set-mtu":
-      return [`ip link set dev ${shellWord(change.port.port)} mtu ${change.mtu ?? 1500}`];
+      return [commandLine`ip link set dev ${change.port.port} mtu ${change.mtu ?? 1500}`];
     case "filter-gateway":
       return filterLines(fabric, change);
     case "add-gateway-address":
@@ -58,12 +58,12 @@ function commandsFor(fabric: Fabric, change: ConfigChange): readonly string[] {
       if (at === undefined) return [];
       const bridge = deviceOf(fabric, change.device)?.bridge ?? "br0";
       const name = `${bridge}.${at.vlan}`;
-      if (change.kind === "remove-gateway-address") return [`ip link del dev ${name}`];
+      if (change.kind === "remove-gateway-address") return [commandLine`ip link del dev ${name}`];
       return [
-        `bridge vlan add dev ${bridge} vid ${at.vlan} self`,
-        `ip link add link ${bridge} name ${name}${at.mac === undefined ? "" : ` address ${at.mac}`} type vlan id ${at.vlan}`,
-        `ip address add ${at.address}/${at.prefixLength} dev ${name}`,
-        `ip link set dev ${name} up`,
+        commandLine`bridge vlan add dev ${bridge} vid ${at.vlan} self`,
+        commandLine`ip link add link ${bridge} name ${name} ${at.mac === undefined ? [] : ["address", at.mac]} type vlan id ${at.vlan}`,
+        commandLine`ip address add ${at.address}/${at.prefixLength} dev ${name}`,
+        commandLine`ip link set dev ${name} up`,
       ];
     }
   }
@@ -79,18 +79,18 @@ function vlanLines(port: string, before: PortVlans, after: PortVlans, change: Co
   // `bridge vlan add` also clears the flag "Egress Untagged" of a VLAN that the port has.
   const isUntagged = (vlan: number): boolean => before.kind === "trunk" && before.untagged?.includes(vlan) === true;
   if (change.kind === "allow-vlan" && (before.kind === "unknown" || isUntagged(change.vlan)))
-    return [`bridge vlan add dev ${port} vid ${change.vlan}`];
+    return [commandLine`bridge vlan add dev ${port} vid ${change.vlan}`];
   if (after.kind === "unknown") return [];
   const was = membership(before);
   const is = membership(after);
   const add = [...is.tagged].filter((vlan) => !was.tagged.has(vlan));
   const removed = [...was.tagged].filter((vlan) => !is.tagged.has(vlan) && vlan !== is.pvid);
   const isPvidGone = was.pvid !== undefined && was.pvid !== is.pvid && !is.tagged.has(was.pvid);
-  const line = (verb: string, vlan: string, flags = ""): string =>
-    `bridge vlan ${verb} dev ${port} vid ${vlan}${flags}`;
+  const line = (verb: string, vlan: string, flags: readonly string[] = []): string =>
+    commandLine`bridge vlan ${verb} dev ${port} vid ${vlan} ${flags}`;
   const isNativeNew = is.pvid !== undefined && (is.pvid !== was.pvid || is.untagged !== was.untagged);
   return [
-    ...(isNativeNew ? [line("add", String(is.pvid), is.untagged === undefined ? " pvid" : " pvid untagged")] : []),
+    ...(isNativeNew ? [line("add", String(is.pvid), is.untagged === undefined ? ["pvid"] : ["pvid", "untagged"])] : []),
     ...rangesOf(add).map((range) => line("add", range)),
     ...rangesOf(isPvidGone && was.pvid !== undefined ? [...removed, was.pvid] : removed).map((range) =>
       line("del", range),
@@ -111,7 +111,7 @@ function filterLines(
   const filter = gatewayFilterOf(fabric, change);
   if (filter === undefined) return [];
   const chain = `${filterName(filter.gateway.name)}-${change.port.port}`.replaceAll(/[^A-Za-z0-9]/g, "_");
-  if (!change.isAdded) return [`nft delete chain bridge trunkline ${chain}`];
+  if (!change.isAdded) return [commandLine`nft delete chain bridge trunkline ${chain}`];
   const isIpv6 = filter.gateway.address.includes(":");
   const ip = isIpv6 ? "ip6" : "ip";
   const next = isIpv6 ? "ip6 nexthdr" : "ip protocol";
@@ -130,8 +130,8 @@ function filterLines(
   return [
     ...missing,
     "nft add table bridge trunkline",
-    `nft add chain bridge trunkline ${chain} '{ type filter hook prerouting priority -200; policy accept; }'`,
-    ...matches.map((match) => `nft add rule bridge trunkline ${chain} '${at} ${match} drop'`),
+    commandLine`nft add chain bridge trunkline ${chain} ${"{ type filter hook prerouting priority -200; policy accept; }"}`,
+    ...matches.map((match) => commandLine`nft add rule bridge trunkline ${chain} ${`${at} ${match} drop`}`),
   ];
 }
 

@@ -3,7 +3,7 @@
  * ifupdown2): settings of `bridge` and `ovs-vsctl` are lost at the next reload, and `pvesh set` removes the addresses
  * that it does not repeat. An uplink of a standard switch of ESXi carries all VLANs.
  */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
 import type { ConfigChange } from "../config-change.ts";
 import { describeChange } from "./describe.ts";
@@ -42,6 +42,6 @@ export function esxiLines(fabric: Fabric, change: ConfigChange): readonly string
   const mtu = change.mtu ?? 1500;
   if (bridgeKind === "distributed") return [`in vCenter, set the MTU of the distributed switch ${bridge} to ${mtu}`];
   return [
-    `on ${change.port.device}: esxcli network vswitch standard set --vswitch-name=${shellWord(bridge)} --mtu=${mtu}`,
+    `on ${change.port.device}: ${commandLine`esxcli network vswitch standard set --vswitch-name=${bridge} --mtu=${mtu}`}`,
   ];
 }

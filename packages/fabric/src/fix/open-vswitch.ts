@@ -3,7 +3,7 @@
  * allows every VLAN, so a trunk without VLANs lists the reserved VLAN 4095. Integers may be written as ranges. Filters
  * are flows that match incoming frames of the port.
  */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
 import type { ConfigChange } from "../config-change.ts";
@@ -22,7 +22,7 @@ export function openVswitchLines(fabric: Fabric, change: ConfigChange): readonly
     case "remove-vlans":
     case "set-native":
     case "set-vlans": {
-      const port = shellWord(vlanPortOf(fabric, change.port));
+      const port = commandLine([vlanPortOf(fabric, change.port)]);
       return portCommand(port, change).map((command) => `${vsctl(fabric, change.port.device)} ${command}`);
     }
     case "define-vlan":
@@ -32,8 +32,8 @@ export function openVswitchLines(fabric: Fabric, change: ConfigChange): readonly
     case "set-mtu":
       return [
         change.mtu === undefined
-          ? `${vsctl(fabric, change.port.device)} clear interface ${shellWord(change.port.port)} mtu_request`
-          : `${vsctl(fabric, change.port.device)} set interface ${shellWord(change.port.port)} mtu_request=${change.mtu}`,
+          ? `${vsctl(fabric, change.port.device)} clear interface ${commandLine([change.port.port])} mtu_request`
+          : `${vsctl(fabric, change.port.device)} set interface ${commandLine([change.port.port])} mtu_request=${change.mtu}`,
       ];
     case "filter-gateway":
       return filterLines(fabric, change);
@@ -45,7 +45,7 @@ export function openVswitchLines(fabric: Fabric, change: ConfigChange): readonly
 
 function vsctl(fabric: Fabric, device: string): string {
   const database = deviceOf(fabric, device)?.ovsdb;
-  return database === undefined ? "ovs-vsctl" : `ovs-vsctl --db=${shellWord(database)}`;
+  return database === undefined ? "ovs-vsctl" : commandLine`ovs-vsctl --db=${database}`;
 }
 
 function portCommand(port: string, change: VlanChange): readonly string[] {
@@ -112,8 +112,11 @@ function filterLines(
   ];
   const missing = missingParts(filter, "address").map((text) => `# ${text}`);
   return change.isAdded
-    ? [...missing, ...matches.map((match) => `ovs-ofctl add-flow ${bridge} "${at},${match},actions=drop"`)]
-    : matches.map((match) => `ovs-ofctl --strict del-flows ${bridge} "${at},${match}"`);
+    ? [
+        ...missing,
+        ...matches.map((match) => commandLine`ovs-ofctl add-flow ${bridge} ${`${at},${match},actions=drop`}`),
+      ]
+    : matches.map((match) => commandLine`ovs-ofctl --strict del-flows ${bridge} ${`${at},${match}`}`);
 }
 
 function arpMatches(address: string): readonly string[] {
@@ -127,13 +130,13 @@ function addressLines(
 ): readonly string[] {
   const at = gatewayAddressOf(fabric, change.device, change.gateway, change.address);
   if (at === undefined) return [];
-  const bridge = deviceOf(fabric, change.device)?.bridge ?? change.device;
+  const bridge = commandLine([deviceOf(fabric, change.device)?.bridge ?? change.device]);
   const name = `gw${at.vlan}`;
   if (change.kind === "remove-gateway-address") return [`${vsctl(fabric, change.device)} del-port ${bridge} ${name}`];
   const mac = at.mac === undefined ? "" : ` mac="\\"${at.mac}\\""`;
   return [
     `${vsctl(fabric, change.device)} add-port ${bridge} ${name} tag=${at.vlan} -- set interface ${name} type=internal${mac}`,
-    `ip address add ${at.address}/${at.prefixLength} dev ${name}`,
-    `ip link set dev ${name} up`,
+    commandLine`ip address add ${at.address}/${at.prefixLength} dev ${name}`,
+    commandLine`ip link set dev ${name} up`,
   ];
 }

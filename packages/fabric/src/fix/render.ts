@@ -3,6 +3,7 @@
  * platform give no lines. Devices with an unknown platform get a sentence instead. The output always names the device:
  * in a separate line, or before a shell command.
  */
+import { printable } from "@trunkline/model";
 import { platformOf } from "../fabric.ts";
 import type { Fabric, Platform } from "../fabric.ts";
 import type { FabricEnd } from "../ports.ts";
@@ -36,7 +37,11 @@ const dialects: Readonly<Record<Platform, Dialect>> = {
   esxi: esxiLines,
 };
 
-export function renderChange(fabric: Fabric, change: ConfigChange, platform?: Platform): readonly string[] {
+/** A line break in a name would begin another command, also in comments and on switches that have no quoting. */
+export const renderChange = (fabric: Fabric, change: ConfigChange, platform?: Platform): readonly string[] =>
+  changeLines(fabric, change, platform).map(printable);
+
+function changeLines(fabric: Fabric, change: ConfigChange, platform?: Platform): readonly string[] {
   const device = changedDevice(change);
   const language = platform ?? platformOf(deviceOf(fabric, device));
   if (language === undefined) return [describeChange(change)];

@@ -2,7 +2,7 @@
  * Checks whether each NIC of a managed VM works on a host: the network exists there, and `judgeNic` finds
  * no fault. Every connected NIC gets a result, so a NIC that is not understood never passes silently.
  */
-import { defined, managerProductNames, remembered, shellWord } from "@trunkline/model";
+import { commandLine, defined, managerProductNames, remembered } from "@trunkline/model";
 import type {
   CheckResult,
   HostName,
@@ -282,7 +282,7 @@ function mtuResults(
 
 function mtuText(host: string, network: ManagedNetwork, mtu: number): string {
   if (network.kind === "port-group")
-    return `on ${host}: esxcli network vswitch standard set --vswitch-name=${shellWord(network.switch)} --mtu=${mtu}`;
+    return `on ${host}: ${commandLine`esxcli network vswitch standard set --vswitch-name=${network.switch} --mtu=${mtu}`}`;
   if (network.kind === "distributed-port-group")
     return `set the MTU of the distributed switch ${network.switch} to ${mtu}`;
   return `on ${host}, set "mtu ${mtu}" for ${network.switch} and its ports in /etc/network/interfaces, then run: ifreload -a`;
@@ -294,16 +294,14 @@ function nounOf(network: ManagedNetwork | undefined): string {
   return network.kind === "port-group" || network.kind === "distributed-port-group" ? "port group" : "bridge";
 }
 
-const groupOption = ({ name }: ManagedNetwork): string => `--portgroup-name=${shellWord(name)}`;
-
 const vlanCommand = (network: ManagedNetwork): string =>
-  `esxcli network vswitch standard portgroup set ${groupOption(network)} --vlan-id=${network.vlan}`;
+  commandLine`esxcli network vswitch standard portgroup set --portgroup-name=${network.name} --vlan-id=${network.vlan}`;
 
 function creationText(host: string, name: string, model: ManagedNetwork | undefined): string {
   if (model === undefined) return `create ${name} on ${host}`;
   switch (model.kind) {
     case "port-group":
-      return `on ${host}: esxcli network vswitch standard portgroup add ${groupOption(model)} --vswitch-name=${shellWord(model.switch)} && ${vlanCommand(model)}`;
+      return `on ${host}: ${commandLine`esxcli network vswitch standard portgroup add --portgroup-name=${model.name} --vswitch-name=${model.switch}`} && ${vlanCommand(model)}`;
     case "distributed-port-group":
       return `add ${host} to the distributed switch ${model.switch}`;
     case "vnet":

@@ -1,6 +1,6 @@
 /** Compares how the firewalls of source and target filter the bridged packets of a NIC. */
 import { untaggedVlan, untilNextBoot } from "@trunkline/fabric";
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import { dropsAll, dropsUsually, filtersFor, passesAllOf } from "../firewall/filters.ts";
 import type { Filter } from "../firewall/filters.ts";
@@ -162,15 +162,15 @@ function tracksConnections(side: Side, { adoptsConnections }: BridgeFirewall): b
 const chainText = ({ program, table, name }: FirewallChain): string => `${program}, table ${table}, chain ${name}`;
 
 function acceptFix(target: string, bridge: HostBridge, { program, family, table, name, hook }: FirewallChain): string {
-  const [inTable, chain, device] = [shellWord(table), shellWord(name), shellWord(bridge.name)];
   if (family === "bridge" || hook !== "forward") {
-    const list = program === "nft" ? `nft list table ${family} ${inTable}` : `${program} -t ${inTable} -L`;
+    const list =
+      program === "nft" ? commandLine`nft list table ${family} ${table}` : commandLine`${program} -t ${table} -L`;
     return `accept the VM's traffic in the chain ${name}; on ${target}: ${list}`;
   }
-  const quoted = shellWord(JSON.stringify(bridge.name));
+  const quoted = JSON.stringify(bridge.name);
   const command =
     program === "nft"
-      ? `nft insert rule ${family} ${inTable} ${chain} iifname ${quoted} oifname ${quoted} accept`
-      : `${program} -t ${inTable} -I ${chain} -i ${device} -o ${device} -j ACCEPT`;
+      ? commandLine`nft insert rule ${family} ${table} ${name} iifname ${quoted} oifname ${quoted} accept`
+      : commandLine`${program} -t ${table} -I ${name} -i ${bridge.name} -o ${bridge.name} -j ACCEPT`;
   return `on ${target}: ${command}; ${untilNextBoot("add this rule, which passes all traffic inside the bridge, to the saved firewall")}`;
 }

@@ -1,6 +1,6 @@
 /** Checks the last part of a NIC's path, from the target's uplink through its bridge. */
 import { untilNextBoot } from "@trunkline/fabric";
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import { bridgeFirewall } from "./bridge-firewall.ts";
 import type { MoveFacts } from "./facts.ts";
@@ -26,11 +26,10 @@ function spanningTree(
 ): readonly CheckResult[] {
   const bridge = bridgeOfNic(nic, targetNetworking);
   if (portDelayMs === 0 || bridge === undefined) return [];
-  const word = shellWord(bridge.name);
   const turnOff =
     bridge.make === "linux"
-      ? `ip link set dev ${word} type bridge stp_state 0; ${untilNextBoot("bridge.stp no (NetworkManager), stp: false (netplan) or bridge_stp off (ifupdown)")}`
-      : `ovs-vsctl set bridge ${word} stp_enable=false`;
+      ? `${commandLine`ip link set dev ${bridge.name} type bridge stp_state 0`}; ${untilNextBoot("bridge.stp no (NetworkManager), stp: false (netplan) or bridge_stp off (ifupdown)")}`
+      : commandLine`ovs-vsctl set bridge ${bridge.name} stp_enable=false`;
   return [
     {
       rule: "spanning-tree",

@@ -30,7 +30,7 @@ export function cpuCompatible(facts: MoveFacts): CheckResult {
 }
 
 export const cpuFix = ({ source, target }: MoveFacts): string =>
-  `give the VM a CPU model that both hosts offer: ${commandLine(["trunkline", "host", "baseline", source, target])}`;
+  `give the VM a CPU model that both hosts offer: ${commandLine`trunkline host baseline ${source} ${target}`}`;
 
 /** Checks whose blocks explain a refusal of QEMU better than its own words. */
 const rulesOfBlockers: ReadonlySet<string> = new Set(["not-migratable", "host-device", "virtiofs", "shared-memory"]);
@@ -47,7 +47,7 @@ export function emulatorAgrees({ vm, emulator }: MoveFacts, others: readonly Che
     ...about,
     severity: "block",
     message: `QEMU cannot migrate this VM while it runs: ${blocker}`,
-    fix: `migrate it while it is off, or change its definition for the next start: ${commandLine(["virsh", "edit", vm.name])}`,
+    fix: `migrate it while it is off, or change its definition for the next start: ${commandLine`virsh edit ${vm.name}`}`,
   }));
 }
 

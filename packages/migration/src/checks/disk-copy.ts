@@ -102,7 +102,7 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
   if (!size.known)
     return block(
       `${source} does not report the size of ${path}: ${size.why}`,
-      `on ${source}: ${commandLine(["virsh", "domblkinfo", vm.name, disk.target])}`,
+      `on ${source}: ${commandLine`virsh domblkinfo ${vm.name} ${disk.target}`}`,
     );
   if (!room.known)
     return block(`${target} does not report its free space for ${path}: ${room.why}`, `on ${target}: virsh pool-list`);
@@ -110,7 +110,7 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
   if (room.value === null)
     return block(
       `${target} has no running storage pool for ${folder}, so libvirt cannot create ${path} there`,
-      `on ${target}: ${commandLine(["virsh", "pool-define-as", "NAME", "dir", "--target", folder])} && virsh pool-start NAME`,
+      `on ${target}: ${commandLine`virsh pool-define-as NAME dir --target ${folder}`} && virsh pool-start NAME`,
     );
   const { backing } = vm.disks.find((one) => one.target === disk.target) ?? {};
   if (backing?.kind === "volume" && backing.pool !== room.value.pool)
@@ -162,7 +162,7 @@ function placeFor(
   if (storage?.copy === "full" && isThere)
     return block(
       `${target} already has another file ${path}, which the copy would overwrite`,
-      `if an earlier move left this file, trunkline disk leftovers lists it, and deletes it with --remove. Otherwise find out who needs it, or choose another target; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
+      `if an earlier move left this file, trunkline disk leftovers lists it, and deletes it with --remove. Otherwise find out who needs it, or choose another target; on ${target}: ${commandLine`qemu-img info -U ${path}`}`,
     );
   if (storage?.copy !== "incremental") return undefined;
   if (found.kind === "absent")
@@ -174,7 +174,7 @@ function placeFor(
   if (reasons.length === 0) return undefined;
   return block(
     `the copy must not write into ${path} on ${target}: ${reasons.join("; ")}`,
-    `an incremental copy needs an empty, unused image with the same format, size and backing file. If an earlier move left this file, trunkline disk leftovers lists it; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
+    `an incremental copy needs an empty, unused image with the same format, size and backing file. If an earlier move left this file, trunkline disk leftovers lists it; on ${target}: ${commandLine`qemu-img info -U ${path}`}`,
   );
 }
 
@@ -204,7 +204,7 @@ function roomIn(facts: MoveFacts, path: string, size: Size, { pool, fileSystem, 
   if (availableBytes < neededBytes)
     return block(
       `${path} uses ${usage}${together}, but the pool ${pool} on ${target} has only ${gib(availableBytes)} free`,
-      `free space on ${target}: ${commandLine(["virsh", "vol-list", pool, "--details"])}`,
+      `free space on ${target}: ${commandLine`virsh vol-list ${pool} --details`}`,
     );
   const message = `${path} (${usage}) is copied into the pool ${pool} on ${target}`;
   if (availableBytes < fullBytes)
@@ -220,7 +220,7 @@ const sumOf = <T>(items: readonly T[], value: (item: T) => number): number =>
  * file. The commands only read.
  */
 export const howToCompare = (path: string): string =>
-  `on both hosts: ${commandLine(["findmnt", "-T", folderOf(path)])}; ${commandLine(["stat", "-Lc", "%i %s", path])}`;
+  `on both hosts: ${commandLine`findmnt -T ${folderOf(path)}`}; ${commandLine`stat -Lc ${"%i %s"} ${path}`}`;
 
 const folderOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf("/")));
 const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(2)} GiB`;

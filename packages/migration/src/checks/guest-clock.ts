@@ -1,5 +1,5 @@
 /** Checks the clocks that a guest takes from its host. */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -20,7 +20,7 @@ export function reenlightenment(facts: MoveFacts): readonly CheckResult[] {
   const { name, needs } = facts.vm;
   if (needs?.hasReenlightenment !== true || needs.tscHz !== undefined) return [];
   const message = `${name} has Hyper-V reenlightenment without a TSC frequency: if the guest runs Hyper-V, the migration fails at its end, and the VM stays`;
-  const fix = `add <timer name='tsc' frequency='HZ'/> to its clock for the next start: virsh edit ${shellWord(name)}`;
+  const fix = `add <timer name='tsc' frequency='HZ'/> to its clock for the next start: ${commandLine`virsh edit ${name}`}`;
   return [{ ...about(facts), severity: "warn", message, fix }];
 }
 
@@ -28,7 +28,7 @@ function timeZone({ vm, source, target, settings }: MoveFacts): Verdict | undefi
   if (settings?.utcOffsets === undefined) return undefined;
   const [from, to] = settings.utcOffsets;
   const local = `the clock of ${vm.name} has the local time of its host`;
-  const fix = `use the same time zone on both hosts, or <clock offset='timezone' timezone='ZONE'>: virsh edit ${shellWord(vm.name)}`;
+  const fix = `use the same time zone on both hosts, or <clock offset='timezone' timezone='ZONE'>: ${commandLine`virsh edit ${vm.name}`}`;
   if (!from.known || !to.known)
     return {
       severity: "unknown",

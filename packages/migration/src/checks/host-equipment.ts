@@ -2,7 +2,7 @@
  * Checks host equipment other than memory, disks and networks. Without these checks, libvirt would fail in the middle
  * of the migration.
  */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, HostEquipment, HostSecret, VmNeeds, VmReferenceKind, VmSecret } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { sameFilters } from "./network-filters.ts";
@@ -81,7 +81,7 @@ function cpusOnTarget(
     return {
       severity: "warn",
       message: `on ${target}, the VM would share the processors that it is pinned to with ${pinnedVms.join(", ")}`,
-      fix: `pin it to free processors: virsh vcpupin ${vm.name} VCPU CPULIST --live --config`,
+      fix: `pin it to free processors: ${commandLine`virsh vcpupin ${vm.name} VCPU CPULIST --live --config`}`,
     };
   if (missing.length === 0)
     return {
@@ -91,7 +91,7 @@ function cpusOnTarget(
   return {
     severity: "block",
     message: `the VM is pinned to processors that ${target} does not have: ${missing.join(", ")}`,
-    fix: `pin it to processors that both hosts have: virsh vcpupin ${vm.name} VCPU CPULIST --live --config`,
+    fix: `pin it to processors that both hosts have: ${commandLine`virsh vcpupin ${vm.name} VCPU CPULIST --live --config`}`,
   };
 }
 
@@ -188,7 +188,7 @@ function filtersOnTarget(facts: MoveFacts, needs: VmNeeds, equipment: HostEquipm
   return {
     severity: "block",
     message: `libvirt on ${target} lacks network filters of the VM's NICs: ${missing.join(", ")}`,
-    fix: `on the source: virsh nwfilter-dumpxml ${shellWord(first)}; on ${target}: virsh nwfilter-define FILE with the same`,
+    fix: `on the source: ${commandLine`virsh nwfilter-dumpxml ${first}`}; on ${target}: virsh nwfilter-define FILE with the same`,
   };
 }
 
@@ -209,7 +209,7 @@ function vsockFree({ vm, target, targetVsockIds }: MoveFacts, needs: VmNeeds): r
       ...about,
       severity: "block",
       message: `another VM on ${target} already uses the vsock address ${cid}`,
-      fix: `at the next start of the VM, let libvirt choose the address: virsh edit ${shellWord(vm.name)} (<cid auto='yes'/>)`,
+      fix: `at the next start of the VM, let libvirt choose the address: ${commandLine`virsh edit ${vm.name}`} (<cid auto='yes'/>)`,
     };
   });
 }

@@ -1,4 +1,4 @@
-import { commandLine, shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, HostPathKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -20,7 +20,7 @@ function verdictOn(facts: MoveFacts, file: HostFile): Verdict {
     return {
       severity: "unknown",
       message: `${what} must also exist on ${target}, but this could not be checked: ${isThere.why}`,
-      fix: `on ${target}: ${commandLine(["ls", "-l", path])}`,
+      fix: `on ${target}: ${commandLine`ls -l ${path}`}`,
     };
   if (!isThere.value) return { severity: "block", ...lacks[kind](facts, what, path) };
   if (file.sourceBytes !== file.targetBytes)
@@ -42,7 +42,7 @@ type Lack = (facts: MoveFacts, what: string, path: string) => Required<Omit<Verd
 
 const noDevice: Lack = ({ vm, target }, what) => ({
   message: `${target} has no device ${what}`,
-  fix: `choose a host that has it, or remove it from the VM at its next start: virsh edit ${shellWord(vm.name)}`,
+  fix: `choose a host that has it, or remove it from the VM at its next start: ${commandLine`virsh edit ${vm.name}`}`,
 });
 
 const lacks: Readonly<Record<HostPathKind, Lack>> = {
@@ -52,7 +52,7 @@ const lacks: Readonly<Record<HostPathKind, Lack>> = {
   }),
   "created-file": ({ target }, what, path) => ({
     message: `${target} has no folder in which ${what} can be created`,
-    fix: `on ${target}: ${commandLine(["mkdir", "-p", path.slice(0, Math.max(1, path.lastIndexOf("/")))])}`,
+    fix: `on ${target}: ${commandLine`mkdir -p ${path.slice(0, Math.max(1, path.lastIndexOf("/")))}`}`,
   }),
   folder: ({ source, target }, what, path) => ({
     message: `the folder ${what} does not exist on ${target}`,
@@ -64,7 +64,7 @@ const lacks: Readonly<Record<HostPathKind, Lack>> = {
   }),
   "named-pipe": ({ target }, what, path) => ({
     message: `${target} has no named pipe ${what}`,
-    fix: `on ${target}: ${commandLine(["mkfifo", path])}`,
+    fix: `on ${target}: ${commandLine`mkfifo ${path}`}`,
   }),
   device: noDevice,
   "plugged-device": noDevice,

@@ -37,7 +37,7 @@ export function unlistedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[
     const image = images?.get(disk);
     if (image === undefined) return [];
     const about = { rule: "snapshots", subject: `${vm.name}/${disk}` };
-    const list = `on ${source}: ${commandLine(["qemu-img", "snapshot", "-U", "-l", path])}`;
+    const list = `on ${source}: ${commandLine`qemu-img snapshot -U -l ${path}`}`;
     if (!image.known) {
       const message = `it is unknown whether ${path} contains snapshots, which the copy would lack: ${image.why}`;
       return [{ ...about, severity: "unknown", message, fix: list }];

@@ -1,4 +1,4 @@
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, CheckRule, VmReference } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -46,7 +46,7 @@ function addressOwned({ vm, target, targetListening }: MoveFacts, { owner, value
   return {
     severity: "block",
     message: `the ${owner} listens on ${value}, which is not an address of ${target}`,
-    fix: `at the next start of the VM, use an address that every host has: virsh edit ${shellWord(vm.name)} (0.0.0.0, or a libvirt network)`,
+    fix: `at the next start of the VM, use an address that every host has: ${commandLine`virsh edit ${vm.name}`} (0.0.0.0, or a libvirt network)`,
   };
 }
 
@@ -68,25 +68,24 @@ function portFree(
   return {
     severity: "block",
     message: `the ${owner} needs ${protocol} port ${value}, which is already in use on ${target}`,
-    fix: `at the next start of the VM, let libvirt choose the port, or choose a free one: virsh edit ${shellWord(vm.name)} (${choice})`,
+    fix: `at the next start of the VM, let libvirt choose the port, or choose a free one: ${commandLine`virsh edit ${vm.name}`} (${choice})`,
   };
 }
 
 function networkOnTarget({ target, targetNetworking }: MoveFacts, { owner, value }: VmReference): Verdict {
   const { networks } = targetNetworking;
-  const word = shellWord(value);
   if (!networks.known)
     return {
       severity: "unknown",
       message: `the ${owner} listens in the libvirt network ${value}, but it is unknown whether ${target} has this network: ${networks.why}`,
-      fix: `on ${target}: virsh net-info ${word}`,
+      fix: `on ${target}: ${commandLine`virsh net-info ${value}`}`,
     };
   if (networks.value.some(({ name, isActive }) => name === value && isActive))
     return { severity: "pass", message: `${target} has the libvirt network ${value}, in which the ${owner} listens` };
   return {
     severity: "block",
     message: `the ${owner} listens in the libvirt network ${value}, which is not active on ${target}`,
-    fix: `on ${target}: virsh net-start ${word}, after virsh net-define if the network is missing`,
+    fix: `on ${target}: ${commandLine`virsh net-start ${value}`}, after virsh net-define if the network is missing`,
   };
 }
 
@@ -96,13 +95,13 @@ function nameFree({ vm, target, targetNetworking }: MoveFacts, { owner, value }:
     return {
       severity: "unknown",
       message: `the ${owner} uses the device name ${value} on the host, but it is unknown whether this name is free on ${target}: ${devices.why}`,
-      fix: `on ${target}: ip link show dev ${shellWord(value)}`,
+      fix: `on ${target}: ${commandLine`ip link show dev ${value}`}`,
     };
   if (!devices.value.some(({ name }) => name === value))
     return { severity: "pass", message: `the device name ${value} of the ${owner} is free on ${target}` };
   return {
     severity: "block",
     message: `the ${owner} uses the device name ${value} on the host, but ${target} already has a network device with this name`,
-    fix: `at the next start of the VM, let libvirt choose the name: virsh edit ${shellWord(vm.name)} (without <target dev=…>)`,
+    fix: `at the next start of the VM, let libvirt choose the name: ${commandLine`virsh edit ${vm.name}`} (without <target dev=…>)`,
   };
 }

@@ -1,4 +1,5 @@
 import { gapSubject, indexFabric, repairText, vlanReach } from "@trunkline/fabric";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { lackText } from "./vlan-trunked.ts";
@@ -61,7 +62,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       severity: "unknown",
       subject,
       message: `it could not be tested whether ${sourceAddress ?? source} reaches ${targetAddress}: ${reaches.why}`,
-      fix: `on ${source}: ping -c 3 ${targetAddress}`,
+      fix: `on ${source}: ${commandLine`ping -c 3 ${targetAddress}`}`,
     });
   else if (reaches.value && pingFailure !== undefined && untestedBytes !== undefined)
     results.push({
@@ -116,7 +117,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       severity: "block",
       subject,
       message: `${source} does not reach ${targetAddress} over the migration network`,
-      fix: `check the address, the VLAN and the links between them, and that ping is allowed; on ${source}: ping -c 3 ${targetAddress}`,
+      fix: `check the address, the VLAN and the links between them, and that ping is allowed; on ${source}: ${commandLine`ping -c 3 ${targetAddress}`}`,
     });
   return results;
 }
@@ -126,4 +127,4 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
  * expects.
  */
 const carryWhole = (source: string, address: string, bytes: number): string =>
-  `configure an MTU of ${bytes} bytes on every switch between them, or reduce the MTU on both hosts; on ${source}: ping -M do -s ${bytes - (address.includes(":") ? 48 : 28)} ${address}`;
+  `configure an MTU of ${bytes} bytes on every switch between them, or reduce the MTU on both hosts; on ${source}: ${commandLine`ping -M do -s ${bytes - (address.includes(":") ? 48 : 28)} ${address}`}`;

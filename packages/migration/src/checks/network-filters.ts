@@ -1,5 +1,5 @@
 /** Compares the rules of a VM's network filters on both hosts. libvirt takes them from the host that runs the VM. */
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, NetworkFilter } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -20,7 +20,7 @@ export function sameFilters(facts: MoveFacts): Pick<CheckResult, "severity" | "m
   return {
     severity: "warn",
     message: `network filters of the VM have other rules on ${target} than on ${source}, and may drop its traffic there: ${differing.join(", ")}`,
-    fix: `on ${source} and ${target}: virsh nwfilter-dumpxml ${shellWord(first)}; on ${target}: virsh nwfilter-define FILE with the right rules`,
+    fix: `on ${source} and ${target}: ${commandLine`virsh nwfilter-dumpxml ${first}`}; on ${target}: virsh nwfilter-define FILE with the right rules`,
   };
 }
 

@@ -23,10 +23,10 @@ export function nextStartPossible(
 ): readonly CheckResult[] {
   const { vm, source, target, nextStart } = facts;
   if (nextStart === undefined) return [];
-  const edit = `on ${source}: ${commandLine(["virsh", "edit", vm.name])}`;
+  const edit = `on ${source}: ${commandLine`virsh edit ${vm.name}`}`;
   if (!nextStart.known) {
     const message = `${source} did not report the stored definition, so it is unknown whether ${vm.name} can start again on ${target}: ${nextStart.why}`;
-    const fix = `on ${source}: ${commandLine(["virsh", "dumpxml", "--inactive", vm.name])}`;
+    const fix = `on ${source}: ${commandLine`virsh dumpxml --inactive ${vm.name}`}`;
     return [{ rule, severity: "unknown", subject: vm.name, message, fix }];
   }
   const next: MoveFacts = { ...facts, ...nextStart.value, storage: undefined, targetFullFolders: undefined };

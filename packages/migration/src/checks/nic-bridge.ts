@@ -1,5 +1,5 @@
 import { isCutOff, lastingMtu, untilNextBoot } from "@trunkline/fabric";
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeOfNic, pathMtuOf } from "./nic-facts.ts";
@@ -145,7 +145,7 @@ function sameNetwork(
       severity: "warn",
       subject,
       message: `${then.name} is connected to ${onSource} on ${source} and to ${onTarget} on ${target}, where frames leave ${after} instead of ${before}${isHeard ? ", but packets arrive: a switch between them changes the tag" : ": these are two networks, unless a switch changes the tag"}`,
-      fix: `compare them; on both hosts: ip -d link show master ${then.name}`,
+      fix: `compare them; on both hosts: ${commandLine`ip -d link show master ${then.name}`}`,
     },
   ];
 }
@@ -214,44 +214,41 @@ function mtuFits(
  */
 function addBridge(facts: MoveFacts, name: string, make: BridgeMake): string {
   const { target, targetNetworking } = facts;
-  const word = shellWord(name);
   if (make === "linux")
-    return `on ${target}: ip link add name ${word} type bridge && ip link set dev ${word} up; then connect its uplink, and add both to the network configuration of the host, or they last only until the next boot`;
+    return `on ${target}: ${commandLine`ip link add name ${name} type bridge`} && ${commandLine`ip link set dev ${name} up`}; then connect its uplink, and add both to the network configuration of the host, or they last only until the next boot`;
   // The new bridge uses the datapath of its neighbours, because the default (the kernel) may be missing.
   const datapath = targetNetworking.bridges.find(({ datapathType }) => datapathType !== undefined)?.datapathType;
-  const likeThem = datapath === undefined ? "" : ` -- set bridge ${word} datapath_type=${shellWord(datapath)}`;
-  return `${ovsVsctl(facts)} add-br ${word}${likeThem}`;
+  const likeThem = datapath === undefined ? [] : ["--", "set", "bridge", name, `datapath_type=${datapath}`];
+  return `${ovsVsctl(facts)} ${commandLine(["add-br", name, ...likeThem])}`;
 }
 
 function showBridgeCommand(facts: MoveFacts, name: string, make: BridgeMake | undefined): string {
-  const word = shellWord(name);
   return make === "openvswitch"
-    ? `on ${facts.target}: ovs-vsctl br-exists ${word}`
-    : `on ${facts.target}: ip -d link show dev ${word}`;
+    ? `on ${facts.target}: ${commandLine`ovs-vsctl br-exists ${name}`}`
+    : `on ${facts.target}: ${commandLine`ip -d link show dev ${name}`}`;
 }
 
 function connectBridge(target: string, { name, make }: HostBridge): string {
-  const word = shellWord(name);
   return make === "linux"
-    ? `on ${target}, add the device that leads to the network to ${name}: ip link set dev DEVICE master ${word}; first move any IP address of DEVICE to ${name}; ${untilNextBoot("make DEVICE a port of the bridge in NetworkManager, netplan or ifupdown")}`
-    : `on ${target}, add the device that leads to the network: ovs-vsctl add-port ${word} DEVICE; first move any IP address of DEVICE to ${name}`;
+    ? `on ${target}, add the device that leads to the network to ${name}: ${commandLine`ip link set dev DEVICE master ${name}`}; first move any IP address of DEVICE to ${name}; ${untilNextBoot("make DEVICE a port of the bridge in NetworkManager, netplan or ifupdown")}`
+    : `on ${target}, add the device that leads to the network: ${commandLine`ovs-vsctl add-port ${name} DEVICE`}; first move any IP address of DEVICE to ${name}`;
 }
 
 function readMtu(target: string, { name, make }: HostBridge): string {
   return make === "linux"
-    ? `on ${target}: ip link show dev ${shellWord(name)}`
-    : `on ${target}: ovs-vsctl get interface ${shellWord(name)} mtu`;
+    ? `on ${target}: ${commandLine`ip link show dev ${name}`}`
+    : `on ${target}: ${commandLine`ovs-vsctl get interface ${name} mtu`}`;
 }
 
 /** Changes the uplinks first, because a Linux bridge has the smallest MTU of its ports (br_mtu_auto_adjust). */
 function widenBridge(target: string, { name, make, mtu, uplinks = [] }: HostBridge, need: number): string {
   const narrow = uplinks.filter((uplink) => uplink.mtu !== undefined && uplink.mtu < need);
-  const steps = narrow.map((uplink) => `ip link set dev ${shellWord(uplink.name)} mtu ${need}`);
+  const steps = narrow.map((uplink) => commandLine`ip link set dev ${uplink.name} mtu ${need}`);
   if (mtu === undefined || mtu < need)
     steps.push(
       make === "linux"
-        ? `ip link set dev ${shellWord(name)} mtu ${need}`
-        : `ovs-vsctl set interface ${shellWord(name)} mtu_request=${need}`,
+        ? commandLine`ip link set dev ${name} mtu ${need}`
+        : commandLine`ovs-vsctl set interface ${name} mtu_request=${need}`,
     );
   const remark = make === "linux" || narrow.length > 0 ? `; ${lastingMtu(need)}` : "";
   return `on ${target}: ${steps.join(" && ")}${remark}${narrow.length === 0 ? "" : "; the connected switch port needs the same MTU"}`;
@@ -259,5 +256,5 @@ function widenBridge(target: string, { name, make, mtu, uplinks = [] }: HostBrid
 
 function ovsVsctl({ fabric, target }: MoveFacts): string {
   const database = fabric.devices.find((device) => device.name === target)?.ovsdb;
-  return database === undefined ? `on ${target}: ovs-vsctl` : `ovs-vsctl --db=${shellWord(database)}`;
+  return database === undefined ? `on ${target}: ovs-vsctl` : commandLine`ovs-vsctl --db=${database}`;
 }

@@ -1,5 +1,5 @@
 import { lastingMtu, untilNextBoot } from "@trunkline/fabric";
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -20,7 +20,6 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
       },
     ];
   const subject = `${target}/${device}`;
-  const word = shellWord(device);
   const { devices } = targetNetworking;
   if (!devices.known)
     return [
@@ -29,7 +28,7 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
         severity: "unknown",
         subject,
         message: `it is unknown whether ${target} has the network device ${device}: ${devices.why}`,
-        fix: `on ${target}: ip link show dev ${word}`,
+        fix: `on ${target}: ${commandLine`ip link show dev ${device}`}`,
       },
     ];
   const found = devices.value.find(({ name }) => name === device);
@@ -55,7 +54,9 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
     severity: isEnough ? "pass" : "block",
     subject,
     message: `${device} on ${target} has an MTU of ${found.mtu} bytes, ${isEnough ? "and" : "but"} ${vm.name} sends packets up to ${need} bytes`,
-    ...(isEnough ? {} : { fix: `on ${target}: ip link set dev ${word} mtu ${need}; ${lastingMtu(need)}` }),
+    ...(isEnough
+      ? {}
+      : { fix: `on ${target}: ${commandLine`ip link set dev ${device} mtu ${need}`}; ${lastingMtu(need)}` }),
   });
   return results;
 }
@@ -64,9 +65,8 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
 function addDevice({ source, target, sourceNetworking }: MoveFacts, device: string): string {
   const { devices } = sourceNetworking;
   const vlan = devices.known ? devices.value.find(({ name }) => name === device)?.vlan : undefined;
-  const word = shellWord(device);
   if (vlan !== undefined)
-    return `on ${target}, with the network card CARD that leads to the same switches: ip link add link CARD name ${word} type vlan id ${vlan} && ip link set dev ${word} up; ${untilNextBoot(`a connection of type vlan (NetworkManager), or an entry in vlans (netplan), with id ${vlan}`)}`;
+    return `on ${target}, with the network card CARD that leads to the same switches: ${commandLine`ip link add link CARD name ${device} type vlan id ${vlan}`} && ${commandLine`ip link set dev ${device} up`}; ${untilNextBoot(`a connection of type vlan (NetworkManager), or an entry in vlans (netplan), with id ${vlan}`)}`;
   return `with the VM off, connect it to a libvirt network with forward mode bridge that names the network card of each host: ${device} on ${source}, another name on ${target}`;
 }
 
@@ -90,6 +90,6 @@ function passedThrough({ vm, source, target }: MoveFacts, { mac, hasFailover }: 
     severity: "block",
     subject,
     message: `a network card of ${source} is passed through to ${vm.name} without a partner NIC (<teaming>) that takes over during the migration, so the VM cannot migrate`,
-    fix: `with the VM off, add a virtio NIC as its persistent partner; on ${source}: virsh edit ${shellWord(vm.name)}`,
+    fix: `with the VM off, add a virtio NIC as its persistent partner; on ${source}: ${commandLine`virsh edit ${vm.name}`}`,
   };
 }

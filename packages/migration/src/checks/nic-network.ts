@@ -1,4 +1,4 @@
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, NetworkForward, VirtualNetwork, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeAttachment } from "./nic-bridge.ts";
@@ -7,14 +7,13 @@ export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): r
   const { vm, source, target } = facts;
   const { networks } = facts.targetNetworking;
   const about = { rule: "network-present", subject: `${target}/${name}` };
-  const word = shellWord(name);
   if (!networks.known)
     return [
       {
         ...about,
         severity: "unknown",
         message: `it is unknown whether ${target} has the libvirt network ${name}: ${networks.why}`,
-        fix: `on ${target}: virsh net-info ${word}`,
+        fix: `on ${target}: ${commandLine`virsh net-info ${name}`}`,
       },
     ];
   const network = networks.value.find((candidate) => candidate.name === name);
@@ -24,7 +23,7 @@ export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): r
         ...about,
         severity: "block",
         message: `${target} has no libvirt network ${name}, which ${vm.name} (${nic.mac}) is connected to`,
-        fix: `on ${source}: virsh net-dumpxml ${word}; on ${target}: virsh net-define FILE with the same, then virsh net-start ${word} and virsh net-autostart ${word}`,
+        fix: `on ${source}: ${commandLine`virsh net-dumpxml ${name}`}; on ${target}: virsh net-define FILE with the same, then ${commandLine`virsh net-start ${name}`} and ${commandLine`virsh net-autostart ${name}`}`,
       },
     ];
   if (!network.isActive)
@@ -33,7 +32,7 @@ export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): r
         ...about,
         severity: "block",
         message: `the libvirt network ${name} on ${target} is not active, so ${vm.name} could not start there`,
-        fix: `on ${target}: virsh net-start ${word}`,
+        fix: `on ${target}: ${commandLine`virsh net-start ${name}`}`,
       },
     ];
   const known = facts.sourceNetworking.networks;
@@ -65,7 +64,7 @@ function sameKind(
       severity: "block",
       subject: `${target}/${name}`,
       message: `the libvirt network ${name} is ${forwardNames[now.forward]} on ${source} but ${forwardNames[forward]} on ${target}: ${vm.name} would be in another network`,
-      fix: `compare them; on both hosts: virsh net-dumpxml ${shellWord(name)}`,
+      fix: `compare them; on both hosts: ${commandLine`virsh net-dumpxml ${name}`}`,
     },
   ];
 }
@@ -97,7 +96,7 @@ function portGroupOnTarget(
   const before = now?.portGroups?.find((group) => group.name === portGroup);
   const group = portGroups.find((candidate) => candidate.name === portGroup);
   const subject = `${target}/${name}/${portGroup}`;
-  const fix = `on ${target}: virsh net-edit ${shellWord(name)}; on ${source}, virsh net-dumpxml ${shellWord(name)} shows what it should be`;
+  const fix = `on ${target}: ${commandLine`virsh net-edit ${name}`}; on ${source}, ${commandLine`virsh net-dumpxml ${name}`} shows what it should be`;
   if (group === undefined)
     return [
       {

@@ -1,3 +1,4 @@
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, Inventory } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -48,7 +49,7 @@ export function notElsewhereManaged({ vm, source, manageVmsOf = [] }: MoveFacts)
       severity: "block",
       subject: vm.name,
       message: `libvirt is copying or committing ${blockJobs.join(", ")} of the VM, which prevents a migration`,
-      fix: `wait until the job ends; on ${source}: virsh blockjob ${vm.name} ${blockJobs[0] ?? ""} --info`,
+      fix: `wait until the job ends; on ${source}: ${commandLine`virsh blockjob ${vm.name} ${blockJobs[0] ?? ""} --info`}`,
     });
   for (const blocker of vm.needs?.blockers ?? [])
     results.push({
@@ -56,7 +57,7 @@ export function notElsewhereManaged({ vm, source, manageVmsOf = [] }: MoveFacts)
       severity: "block",
       subject: vm.name,
       message: `libvirt cannot migrate this VM while it runs: ${blocker}`,
-      fix: `migrate it while it is off, or change its definition for the next start: virsh edit ${vm.name}`,
+      fix: `migrate it while it is off, or change its definition for the next start: ${commandLine`virsh edit ${vm.name}`}`,
     });
   return results;
 }

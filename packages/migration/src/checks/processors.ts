@@ -73,5 +73,5 @@ export function cpuCommand(
     ...required.filter((feature) => !hiddenFeatures.includes(feature)).map((feature) => `require=${feature}`),
     ...[...new Set([...disabled, ...unshared])].map((feature) => `disable=${feature}`),
   ];
-  return commandLine(["virt-xml", name, "--edit", "--cpu", settings.join()]);
+  return commandLine`virt-xml ${name} --edit --cpu ${settings.join()}`;
 }

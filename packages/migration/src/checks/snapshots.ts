@@ -30,7 +30,7 @@ function listedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[] {
   const { vm, source, target, snapshots } = facts;
   const known = { rule: "snapshots", subject: vm.name } as const;
   if (vm.snapshotCount === 0) return [{ ...known, severity: "pass", message: "the VM has no snapshots" }];
-  const list = `on ${source}: ${commandLine(["virsh", "snapshot-list", vm.name, "--tree"])}`;
+  const list = `on ${source}: ${commandLine`virsh snapshot-list ${vm.name} --tree`}`;
   const count = countText(vm.snapshotCount, "snapshot");
   if (snapshots?.known !== true) {
     const message = `the VM has ${count}, whose descriptions could not be read: ${snapshots?.why ?? "no answer"}`;

@@ -77,7 +77,7 @@ function verdictOn(
       message: `${target} cannot open ${what}: ${proof.why}`,
       fix: isResolvedByHost(backing)
         ? diskFix(facts, backing.kind, what)
-        : `check that the storage of ${what} is attached to ${target}, answers, and may be read there: ${commandLine(["qemu-img", "info", "-U", what])}`,
+        : `check that the storage of ${what} is attached to ${target}, answers, and may be read there: ${commandLine`qemu-img info -U ${what}`}`,
     };
   // Equal addresses mean the same disk. Only the test on the target shows whether the target can reach it.
   if (found.kind === "same" && backing.kind === "network" && backing.hosts.length > 0 && proof?.opens.known === false)
@@ -94,7 +94,7 @@ function verdictOn(
     return {
       severity: "block",
       message: `it is unknown whether ${what} is the same device on ${source} and ${target}: ${found.why}. If it is not, ${vm.name} would continue on another disk`,
-      fix: `on both hosts: ${commandLine(["lsblk", "-o", "NAME,WWN,SERIAL,SIZE,TYPE", what])}`,
+      fix: `on both hosts: ${commandLine`lsblk -o NAME,WWN,SERIAL,SIZE,TYPE ${what}`}`,
     };
   if (isResolvedByHost(backing) && isWritten && proof !== undefined)
     return {
@@ -121,7 +121,7 @@ const accessFix = ({ source, target }: MoveFacts, what: string): string =>
 function identityFix(backing: DiskBacking): string {
   const accept = "If both hosts provably use the same disk, migrate with --accept disk-reachable";
   if (backing.kind === "volume")
-    return `on both hosts: ${commandLine(["virsh", "vol-path", "--pool", backing.pool, backing.volume])}. ${accept}`;
+    return `on both hosts: ${commandLine`virsh vol-path --pool ${backing.pool} ${backing.volume}`}. ${accept}`;
   const tools =
     backing.kind === "network" && backing.protocol === "rbd" ? ", or install ceph-common on both hosts" : "";
   return `name the disk's servers in its <source> with addresses that all hosts reach${tools}. ${accept}`;
@@ -146,7 +146,7 @@ function verdictOnLayer(
     return {
       severity: "unknown",
       message: `${what}; it is unknown whether ${target} has the same file: ${found.why}`,
-      fix: `on both hosts: ${commandLine(["qemu-img", "info", "-U", image])}`,
+      fix: `on both hosts: ${commandLine`qemu-img info -U ${image}`}`,
     };
   const lack =
     found.kind === "absent" ? `which ${target} does not have` : `but ${target} has another file with this name`;
@@ -178,7 +178,7 @@ function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = fa
   if (what.startsWith("rbd:"))
     return `on ${target}: check the route to Ceph's monitors and OSDs, the key in libvirt's secret (virsh secret-list), and /etc/ceph/ceph.conf if the disk names no monitors`;
   if (kind === "network")
-    return `check the storage network, the client configuration and the SAN's access list for ${target}: ${commandLine(["qemu-img", "info", "-U", what])}`;
+    return `check the storage network, the client configuration and the SAN's access list for ${target}: ${commandLine`qemu-img info -U ${what}`}`;
   if (kind === "block") return `put ${what} on storage that ${target} shares; devices of the host are not copied`;
   const shared = `put ${what} on storage that ${target} shares`;
   return mayCopy ? `${shared}, or copy the disk with the migration: --copy-storage full` : shared;

@@ -13,7 +13,7 @@ export function variablesNotOverwritten({ vm, target, variablesUsers }: MoveFact
   const file = `${vm.variablesPath} on ${target}`;
   if (user !== undefined) {
     const message = `the UEFI variables of ${vm.name} would overwrite ${file}, which ${user.name} uses`;
-    const fix = `choose another target, or give one of the VMs its own file; on ${target}: ${commandLine(["virsh", "edit", user.name])}`;
+    const fix = `choose another target, or give one of the VMs its own file; on ${target}: ${commandLine`virsh edit ${user.name}`}`;
     return [{ ...about, message, fix }];
   }
   if (unasked === undefined) return [];

@@ -1,7 +1,7 @@
 /** Finds the VLANs of a NIC on the switches. */
 import { indexFabric, judgeUplinks, nicExits, vlanOnSwitches } from "@trunkline/fabric";
 import type { FabricIndex, Nic, UplinkVerdict } from "@trunkline/fabric";
-import { shellWord } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { attachmentsOf } from "./nic-uplinks.ts";
@@ -54,7 +54,7 @@ export function droppedUntagged(
       severity: "block",
       subject: `${target}/${port}`,
       message: `port ${port} of ${network} on ${target} does not carry the VLAN of NICs without a tag: on ${target}, ${vm.name} would be cut off`,
-      fix: `compare the PVIDs; on both hosts: bridge vlan show dev ${shellWord(port)}`,
+      fix: `compare the PVIDs; on both hosts: ${commandLine`bridge vlan show dev ${port}`}`,
     },
   ];
 }

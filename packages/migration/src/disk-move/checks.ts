@@ -73,12 +73,14 @@ function jobInProgress({ vm, host, disk }: DiskMoveFacts): Verdict {
   const rule = "job-in-progress";
   const hasJob = vm.needs?.blockJobs.includes(disk.target) === true;
   if (vm.job === "none" && !hasJob) return { rule, severity: "pass", message: `no other job uses ${disk.target}` };
-  const command = hasJob ? ["virsh", "blockjob", vm.name, disk.target, "--info"] : ["virsh", "domjobinfo", vm.name];
+  const command = hasJob
+    ? commandLine`virsh blockjob ${vm.name} ${disk.target} --info`
+    : commandLine`virsh domjobinfo ${vm.name}`;
   return {
     rule,
     severity: "block",
     message: `libvirt backs up, copies or migrates ${vm.name}`,
-    fix: `wait until the job ends; on ${host}: ${commandLine(command)}`,
+    fix: `wait until the job ends; on ${host}: ${command}`,
   };
 }
 
@@ -117,8 +119,9 @@ function notShared({ disk, plan, users, host }: DiskMoveFacts): Verdict {
 
 function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verdict {
   const rule = "disk-place";
-  const command = to.kind === "file" ? ["qemu-img", "info", "-U", to.path] : ["wipefs", "--no-act", to.path];
-  const fix = `on ${host}: ${commandLine(command)}`;
+  const command =
+    to.kind === "file" ? commandLine`qemu-img info -U ${to.path}` : commandLine`wipefs --no-act ${to.path}`;
+  const fix = `on ${host}: ${command}`;
   if (from.path === to.path || (from.pool !== null && from.pool === to.pool && from.format === to.format))
     return {
       rule,
@@ -145,7 +148,7 @@ function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verd
 function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
   const rule = "disk-room";
   const pool = to.pool ?? to.path;
-  const fix = `free space on ${host}: ${commandLine(["virsh", "vol-list", pool, "--details"])}`;
+  const fix = `free space on ${host}: ${commandLine`virsh vol-list ${pool} --details`}`;
   if (!room.known)
     return { rule, severity: "block", message: `${host} does not report the free space of ${pool}: ${room.why}`, fix };
   const { neededBytes, fullBytes, availableBytes, promisedBytes } = room.value;
@@ -166,7 +169,7 @@ function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
 function snapshotsLost(facts: DiskMoveFacts): Verdict {
   const { vm, disk, host, snapshots } = facts;
   const rule = "disk-snapshots";
-  const list = `on ${host}: ${commandLine(["virsh", "snapshot-list", vm.name])}`;
+  const list = `on ${host}: ${commandLine`virsh snapshot-list ${vm.name}`}`;
   if (!snapshots.known)
     return {
       rule,
@@ -191,8 +194,10 @@ function otherSnapshotsLost(
   const { from } = plan;
   const inImage = image?.known === true ? image.value.snapshots : [];
   const command =
-    from.ceph === undefined ? ["qemu-img", "snapshot", "-U", "-l", from.path] : ["rbd", "snap", "ls", from.ceph.name];
-  const listInImage = `on ${host}: ${commandLine(command)}`;
+    from.ceph === undefined
+      ? commandLine`qemu-img snapshot -U -l ${from.path}`
+      : commandLine`rbd snap ls ${from.ceph.name}`;
+  const listInImage = `on ${host}: ${command}`;
   if (inImage.length > 0 && !copiesFile(plan))
     return {
       severity: "block",
@@ -270,7 +275,7 @@ function sameDefinition({ vm, host, disk, plan, storedPath }: DiskMoveFacts): re
       rule: "disk-place",
       severity: "block",
       message: `${vm.name} uses ${plan.from.path} as ${disk.target}, but its next start would use ${storedPath}`,
-      fix: `correct the stored definition on ${host}: ${commandLine(["virsh", "edit", vm.name])}`,
+      fix: `correct the stored definition on ${host}: ${commandLine`virsh edit ${vm.name}`}`,
     },
   ];
 }

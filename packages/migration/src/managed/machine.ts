@@ -12,6 +12,7 @@
  * - Only the VM's location decides the outcome. The task only says whether the location can still change.
  * - No effect starts, resumes, destroys or unlocks a VM.
  */
+import { commandLine } from "@trunkline/model";
 import type { MoveFailure, MoveRequest, VmPlace, VmLocation } from "@trunkline/model";
 import { isOver } from "../machine/machine.ts";
 import type { ManagedEvent, ManagedStart, MoveState, TaskObserved } from "../machine/state.ts";
@@ -165,7 +166,7 @@ function atSource(
 }
 
 const lockText = ({ manager }: Move, host: string): string =>
-  `the VM is still locked. If no migration of it runs, enter on ${host}: qm unlock ${manager?.vm ?? "VMID"}`;
+  `the VM is still locked. If no migration of it runs, enter on ${host}: ${commandLine`qm unlock ${manager?.vm ?? "VMID"}`}`;
 
 function unsettled(state: MoveState, start: ManagedStart, quietMs: number, why: string): MoveState | undefined {
   if (state.phase === "reconciling") return state.why === why ? state : { ...state, why };

@@ -57,7 +57,7 @@ export function stayOptions(
     const checks = verdictOf(id, candidate.host)?.afterShutDown;
     return !hasJob && checks !== undefined && !isBlocked(checks);
   });
-  const enter = commandLine(["trunkline", "host", "maintenance", "enter", host, "--shut-down", name]);
+  const enter = commandLine`trunkline host maintenance enter ${host} --shut-down ${name}`;
   const end = holdsMemory({ power })
     ? "it stops when the host is turned off"
     : "it cannot start until the host is back";

@@ -1,4 +1,4 @@
-import { holdKinds, holdOwners } from "@trunkline/model";
+import { commandLine, holdKinds, holdOwners } from "@trunkline/model";
 import type {
   HostFailure,
   HostHold,
@@ -57,7 +57,7 @@ export const maintenanceHold = (host: HostName, actor: string, since: string): H
   kind: "maintenance",
   actor,
   why: `requested by ${actor}`,
-  fix: `trunkline host maintenance exit ${host}`,
+  fix: commandLine`trunkline host maintenance exit ${host}`,
   since,
   until: null,
 });
@@ -90,7 +90,7 @@ export const quarantineHold = (by: "operator" | "quarantine", quarantine: Quaran
   kind: "quarantine",
   actor: quarantine.by,
   why: quarantine.reason,
-  fix: `trunkline host quarantine exit ${quarantine.host}`,
+  fix: commandLine`trunkline host quarantine exit ${quarantine.host}`,
   since: quarantine.since,
   until: quarantine.until,
 });
@@ -105,7 +105,7 @@ export function powerHold({ host, phase, since, asked, why }: HostStandby): Host
     fix:
       phase === "waking" || phase === "checking"
         ? "wait: Trunkline ends this when the host is awake and its network works as before"
-        : `trunkline host wake ${host}`,
+        : commandLine`trunkline host wake ${host}`,
     since,
     until: null,
   };

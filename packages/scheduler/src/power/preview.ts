@@ -1,4 +1,5 @@
 /** Describes what putting a host to sleep does, for the person who confirms it. Pure. */
+import { commandLine } from "@trunkline/model";
 import type { HostName, HostServices, HostStandby, StandbyPreview } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { PowerControl } from "./steps.ts";
@@ -56,7 +57,7 @@ function effectsOf(
     isCut ? `The power of ${host} is cut by ${off.method}.` : `${host} is shut down by ${off.method}.`,
     action === "test-wake"
       ? `As soon as it is off, it is woken by ${on.method}. ${proof}`
-      : `It stays off until the other hosts need it, or until: trunkline host wake ${host}. ${proof}`,
+      : `It stays off until the other hosts need it, or until: ${commandLine`trunkline host wake ${host}`}. ${proof}`,
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Reasons that keep a single host awake or asleep, whatever the cluster needs. */
+import { commandLine } from "@trunkline/model";
 import type { StandbyReason } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { whyServing } from "./what-host-serves.ts";
@@ -21,7 +22,7 @@ export function whyAwake(
   if (exit === null)
     return {
       kind: "not-proven",
-      message: `it has never been woken successfully; test it with: trunkline host test-wake ${host}`,
+      message: `it has never been woken successfully; test it with: ${commandLine`trunkline host test-wake ${host}`}`,
     };
   if (exit.outcome === "failed")
     return { kind: "failed-wake", message: `it did not wake at ${exit.at}: ${exit.why ?? "for an unknown reason"}` };

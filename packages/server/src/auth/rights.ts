@@ -1,7 +1,7 @@
 import type { FastifyRequest } from "fastify";
 import { isInScope, scopeOf } from "@trunkline/api";
 import type { Operation, OperationId } from "@trunkline/api";
-import { TrunklineError, mayAct } from "@trunkline/model";
+import { TrunklineError, commandLine, mayAct } from "@trunkline/model";
 import type { Scope } from "@trunkline/model";
 import type { Identity } from "./caller.ts";
 import type { Caller } from "./credentials.ts";
@@ -48,7 +48,7 @@ export function missingScope(actor: string, scopes: readonly Scope[], needed: Sc
       details: { scopes: [...scopes] },
     });
   return new TrunklineError("auth.forbidden", `${has}, but this request requires the scope ${needed}`, {
-    hint: `Ask an admin for another token: trunkline token add NAME --role ROLE --scope ${[...scopes, needed].join(",")}`,
+    hint: `Ask an admin for another token: ${commandLine`trunkline token add NAME --role ROLE --scope ${[...scopes, needed].join(",")}`}`,
     details: { scopes: [...scopes], needed },
   });
 }

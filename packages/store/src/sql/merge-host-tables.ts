@@ -3,6 +3,7 @@
  * the schema version and must not be changed.
  */
 import { sql } from "kysely";
+import { commandLine } from "@trunkline/model";
 import type {
   Evacuation,
   HostFailure,
@@ -72,7 +73,7 @@ const maintenanceHold = ({ host, requestedBy, requestedAt }: Evacuation): HostHo
   kind: "maintenance",
   actor: requestedBy,
   why: `requested by ${requestedBy}`,
-  fix: `trunkline host maintenance exit ${host}`,
+  fix: commandLine`trunkline host maintenance exit ${host}`,
   since: requestedAt,
   until: null,
 });
@@ -82,7 +83,7 @@ const quarantineHold = ({ host, since, by, reason, until }: Quarantine): HostHol
   kind: "quarantine",
   actor: by,
   why: reason,
-  fix: `trunkline host quarantine exit ${host}`,
+  fix: commandLine`trunkline host quarantine exit ${host}`,
   since,
   until,
 });

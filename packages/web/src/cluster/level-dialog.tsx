@@ -2,6 +2,7 @@
 import { Radio } from "@patternfly/react-core";
 import { useState } from "react";
 import type { ReactNode } from "react";
+import { commandLine } from "@trunkline/model";
 import type { BalanceThreshold } from "@trunkline/model";
 import { CodeLine } from "../controls/code-line.tsx";
 import { Dialog } from "../controls/dialog.tsx";
@@ -70,7 +71,7 @@ export function LevelDialog({ feature: { path, name, title, levels }, current, i
           <Consequences path={path} level={chosen} />
         </section>
       )}
-      <CodeLine text={`trunkline setting set ${path} ${chosen}`} />
+      <CodeLine text={commandLine`trunkline setting set ${path} ${chosen}`} />
     </Dialog>
   );
 }

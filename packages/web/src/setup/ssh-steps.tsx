@@ -1,8 +1,8 @@
 import { Alert, Checkbox } from "@patternfly/react-core";
+import { commandLine } from "@trunkline/model";
 import { ActButton } from "../controls/act-button.tsx";
 import { CodeLine } from "../controls/code-line.tsx";
 import { useMay } from "../session/session.ts";
-import { shellWord } from "../show/shell-word.ts";
 import type { SshLogin } from "./use-ssh-login.ts";
 import "./setup.css";
 
@@ -18,7 +18,7 @@ export function SshSteps({ login, what }: { readonly login: SshLogin; readonly w
           <h2>Confirm the fingerprint</h2>
           <p>The controller has never connected to this {what}. Run this on its console, and compare the result:</p>
           <CodeLine
-            text={`ssh-keygen -l -f /etc/ssh/ssh_host_${keyFileOf(hostKey.type)}_key.pub`}
+            text={commandLine`ssh-keygen -l -f /etc/ssh/ssh_host_${keyFileOf(hostKey.type)}_key.pub`}
             label="Copy the command that prints the fingerprint"
           />
           <Checkbox
@@ -62,7 +62,7 @@ export function SshSteps({ login, what }: { readonly login: SshLogin; readonly w
             </p>
             <CodeLine
               isOpen
-              text={`mkdir -p -m 700 ~/.ssh && (umask 077; printf '\\n%s\\n' ${shellWord(publicKey)} >> ~/.ssh/authorized_keys)`}
+              text={`mkdir -p -m 700 ~/.ssh && (umask 077; printf '\\n%s\\n' ${commandLine([publicKey])} >> ~/.ssh/authorized_keys)`}
               label="Copy the command that adds the key"
             />
           </>

@@ -1,6 +1,6 @@
 import { requestOf } from "@trunkline/api";
 import type { InputOf, OperationId } from "@trunkline/api";
-import { shellWord } from "./shell-word.ts";
+import { commandLine } from "@trunkline/model";
 
 /**
  * Returns the curl command for an API operation. The token comes from the environment, as for the command line. @param
@@ -11,8 +11,10 @@ export function curlOf<Id extends OperationId>(id: Id, input: InputOf<Id>, origi
   const isLong = body !== undefined && body.length > argumentChars;
   const line = [
     `curl --fail-with-body -X ${method} -H "authorization: Bearer $TRUNKLINE_TOKEN"`,
-    ...(body === undefined ? [] : [`-H 'content-type: application/json' --data ${isLong ? "@-" : shellWord(body)}`]),
-    shellWord(`${origin}${path}`),
+    ...(body === undefined
+      ? []
+      : [`-H 'content-type: application/json' --data ${isLong ? "@-" : commandLine([body])}`]),
+    commandLine([`${origin}${path}`]),
   ].join(" ");
   return isLong ? `${line} <<'END'\n${body}\nEND` : line;
 }

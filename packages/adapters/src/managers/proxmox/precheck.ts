@@ -2,7 +2,7 @@
  * Asks Proxmox VE whether it would migrate a VM. Its preconditions cover storage, devices and HA rules. They allow
  * nodes that are offline or in maintenance, so those are checked here.
  */
-import { TrunklineError, defined } from "@trunkline/model";
+import { TrunklineError, commandLine, defined } from "@trunkline/model";
 import type { CheckResult, Severity } from "@trunkline/model";
 import type { ManagedMove } from "@trunkline/ports";
 import { preconditions, resources } from "./answers.ts";
@@ -137,7 +137,10 @@ function verdictOfError(error: TrunklineError, { vm, source }: ManagedMove, user
   if (error.status === 403) return unknown(`${user} lacks VM.Migrate`, migrationGrant(user));
   if (isElsewhere(error)) return block(`the VM is no longer on ${source}`, "request the migration again");
   if (error.words.startsWith("VM is locked"))
-    return block(error.words, `wait for the VM's task. If none runs on any node, run on ${source}: qm unlock ${vm}`);
+    return block(
+      error.words,
+      `wait for the VM's task. If none runs on any node, run on ${source}: ${commandLine`qm unlock ${vm}`}`,
+    );
   return error.status === 500
     ? block(`Proxmox VE refuses: ${error.words}`, "correct this in Proxmox VE")
     : unknown(error.message, error.hint);

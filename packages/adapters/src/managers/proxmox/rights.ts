@@ -1,5 +1,5 @@
 /** Proxmox VE hides the VMs and bridges that a login may not see, and answers with status 200. Pure. */
-import { TrunklineError, shellWord } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { ManagerRemark } from "@trunkline/model";
 import type { Permissions } from "./answers.ts";
 
@@ -47,6 +47,6 @@ export const migrationGrant = (user: string): string =>
 /** A token has only the rights that both it and its user have. */
 function grant(user: string, path: string, role: string): string {
   const [owner = user, token] = user.split("!");
-  const tokens = token === undefined ? "" : ` --tokens ${shellWord(user)}`;
-  return `pveum acl modify ${path} --roles ${role} --users ${shellWord(owner)}${tokens}`;
+  const tokens = { "--tokens": token === undefined ? undefined : user };
+  return commandLine`pveum acl modify ${path} --roles ${role} --users ${owner} ${tokens}`;
 }

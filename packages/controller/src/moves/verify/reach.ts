@@ -168,8 +168,8 @@ function whyUnknown({ source }: Moved, received: readonly Reception[], missing: 
 
 /** Returns the command that moves the VM back. Copied disks must be copied again. */
 export function wayBack({ vmName, source, copyStorage, plan }: Moved): string {
-  const storage = copyStorage === undefined || (plan?.disks ?? []).length === 0 ? [] : ["--copy-storage", copyStorage];
-  return commandLine(["trunkline", "migrate", vmName, "--to", source, ...storage]);
+  const storage = copyStorage === undefined || (plan?.disks ?? []).length === 0 ? undefined : copyStorage;
+  return commandLine`trunkline migrate ${vmName} --to ${source} ${{ "--copy-storage": storage }}`;
 }
 
 const namesOf = (received: readonly Reception[]): string => [...new Set(received.map(({ by }) => by))].join(", ");

@@ -1,6 +1,7 @@
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
-import type { ResourceClaim, ResourceClaims, ResourcePool, TrunklineError } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
+import type { CommandOptions, ResourceClaim, ResourceClaims, ResourcePool, TrunklineError } from "@trunkline/model";
 import { settingIn, useSettings } from "../../cluster/use-setting.ts";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
@@ -8,7 +9,6 @@ import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { VmPicker } from "../../controls/name-picker.tsx";
 import { NameField, isPlainName } from "../../controls/name-field.tsx";
 import { useAct } from "../../data/use-act.ts";
-import { shellWord } from "../../show/shell-word.ts";
 
 interface PoolDialogProps {
   /** undefined: a new pool. */
@@ -83,9 +83,9 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
           <VmPicker id="pool-vms" chosen={vms} change={setVms} />
         </FormGroup>
       </div>
-      <CodeLine text={`${commandOf(name, parent, claims)}${pool?.isExpandable === false ? " --no-expandable" : ""}`} />
+      <CodeLine text={commandOf(name, parent, claims, pool?.isExpandable !== false)} />
       {/* Always shown: a click on "Save" adds the typed VMs, and a new line would move the button from under the pointer. */}
-      <CodeLine text={`trunkline pool assign ${shellWord(name || "NAME")} ${added.map(shellWord).join(" ") || "VM"}`} />
+      <CodeLine text={commandLine`trunkline pool assign ${name || "NAME"} ${added.length === 0 ? "VM" : added}`} />
     </Dialog>
   );
 }
@@ -157,17 +157,18 @@ function ClaimFields({ what, unit, draft, change }: ClaimFieldsProps) {
   );
 }
 
-const commandOf = (name: string, parent: string, { cpu, memory }: ResourceClaims): string =>
-  [
-    "trunkline pool set",
-    shellWord(name || "NAME"),
-    ...(parent === "" ? [] : ["--in", shellWord(parent)]),
-    ...optionsOf("cpu", cpu),
-    ...optionsOf("memory", memory),
-  ].join(" ");
+function commandOf(name: string, parent: string, { cpu, memory }: ResourceClaims, isExpandable: boolean): string {
+  const options = [
+    { "--in": parent || undefined },
+    optionsOf("cpu", cpu),
+    optionsOf("memory", memory),
+    { "--no-expandable": !isExpandable },
+  ];
+  return commandLine`trunkline pool set ${name || "NAME"} ${options}`;
+}
 
-const optionsOf = (resource: string, { shares, reservation, limit }: ResourceClaim): readonly string[] => [
-  ...(shares === "normal" ? [] : [`--${resource}-shares ${shares}`]),
-  ...(reservation === 0 ? [] : [`--${resource}-reservation ${reservation}`]),
-  ...(limit === null ? [] : [`--${resource}-limit ${limit}`]),
-];
+const optionsOf = (resource: string, { shares, reservation, limit }: ResourceClaim): CommandOptions => ({
+  [`--${resource}-shares`]: shares === "normal" ? undefined : shares,
+  [`--${resource}-reservation`]: reservation === 0 ? undefined : reservation,
+  [`--${resource}-limit`]: limit ?? undefined,
+});

@@ -4,6 +4,7 @@ import { Button, FormGroup, TextInput } from "@patternfly/react-core";
 import { useEffect, useRef, useState } from "react";
 import { useNavigate } from "react-router";
 import type { Problem } from "@trunkline/api";
+import { commandLine } from "@trunkline/model";
 import type { ConsoleKind, VmId } from "@trunkline/model";
 import { Dialog } from "../../controls/dialog.tsx";
 import { PowerLabel } from "../../controls/power-label.tsx";
@@ -65,7 +66,7 @@ function ConsoleOf({ vm }: { readonly vm: VmId }) {
               kind="empty"
               title="No console configured"
               what="The VM has neither a VNC screen nor a serial port. Add one and restart the VM:"
-              command={`virsh edit ${name}`}
+              command={commandLine`virsh edit ${name}`}
             />
           );
         }

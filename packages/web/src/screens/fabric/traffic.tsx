@@ -1,5 +1,5 @@
 /** Turns the sampling of traffic on and off, and shows the results. */
-import { protocolText, samplingText } from "@trunkline/model";
+import { commandLine, protocolText, samplingText } from "@trunkline/model";
 import type { TrafficStatus } from "@trunkline/model";
 import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -70,7 +70,7 @@ function Measurement({ isOn, hosts }: TrafficStatus) {
           ]}
         />
       )}
-      <CodeLine text={isOn ? "trunkline fabric traffic" : `trunkline setting set ${path} true`} />
+      <CodeLine text={isOn ? "trunkline fabric traffic" : commandLine`trunkline setting set ${path} true`} />
     </Panel>
   );
 }

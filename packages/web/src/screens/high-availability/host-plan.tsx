@@ -1,3 +1,4 @@
+import { commandLine } from "@trunkline/model";
 import type { FailoverAutomation, FailoverPlan, HostName, PlannedRestart } from "@trunkline/model";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -5,7 +6,6 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { gibibytes, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -59,7 +59,7 @@ export function HostPlan({ host, automation }: HostPlanProps) {
           </>
         )}
       </AnswerView>
-      <CodeLine text={`trunkline failover explain ${shellWord(host)}`} />
+      <CodeLine text={commandLine`trunkline failover explain ${host}`} />
     </Panel>
   );
 }

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { commandLine } from "@trunkline/model";
 import type { HostCompatibility, HostName, HostObservation } from "@trunkline/model";
 import { Brief } from "../../controls/brief.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -10,7 +11,6 @@ import type { Status } from "../../controls/state-label.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { byFreeMemory } from "../../hosts/by-free-memory.ts";
 import { limits } from "../../limits.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { unknownLabels } from "../../moves/verdict.ts";
 import { shortCheck } from "../../show/short-text.ts";
 import { plural, unknown } from "../../show/units.ts";
@@ -23,7 +23,7 @@ export function Compatibility({ host }: { readonly host: HostName }) {
       <OnRequest field="takers" button="Check hosts">
         {() => <CompatibleHosts host={host} />}
       </OnRequest>
-      <CodeLine text={`trunkline host compare ${shellWord(host)}`} />
+      <CodeLine text={commandLine`trunkline host compare ${host}`} />
     </Panel>
   );
 }

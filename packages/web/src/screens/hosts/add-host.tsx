@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { useNavigate } from "react-router";
 import type { InputOf } from "@trunkline/api";
-import { hostName } from "@trunkline/model";
+import { commandLine, hostName } from "@trunkline/model";
 import type { HostLogin, HostObservation } from "@trunkline/model";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -12,7 +12,6 @@ import { useAct } from "../../data/use-act.ts";
 import { useNotices } from "../../notices/notices.tsx";
 import { SshSteps } from "../../setup/ssh-steps.tsx";
 import { useSshLogin } from "../../setup/use-ssh-login.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { gibibytes, plural } from "../../show/units.ts";
 
 type Typed = Readonly<Record<"address" | "name" | "memory" | "migration", string>>;
@@ -78,11 +77,11 @@ function bodyOf(found: HostLogin, { name, memory, migration }: Typed): InputOf<"
   };
 }
 
-const commandOf = ({ address, name, memory, migration }: Typed): string =>
-  [
-    "trunkline host add",
-    shellWord(address === "" ? "root@HOST" : address),
-    ...(name === "" ? [] : ["--name", shellWord(name)]),
-    ...(memory === "" ? [] : ["--memory", shellWord(memory)]),
-    ...(migration === "" ? [] : ["--migration-address", shellWord(migration)]),
-  ].join(" ");
+function commandOf({ address, name, memory, migration }: Typed): string {
+  const options = {
+    "--name": name || undefined,
+    "--memory": memory || undefined,
+    "--migration-address": migration || undefined,
+  };
+  return commandLine`trunkline host add ${address || "root@HOST"} ${options}`;
+}

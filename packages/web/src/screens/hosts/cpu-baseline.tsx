@@ -1,3 +1,4 @@
+import { commandLine } from "@trunkline/model";
 import type { CpuBaseline, ProcessorGroup, TiedVm } from "@trunkline/model";
 import { Brief } from "../../controls/brief.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -5,7 +6,6 @@ import { OnRequest } from "../../controls/on-request.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -34,7 +34,7 @@ function Baseline({ hosts }: BaselineProps) {
       <AnswerView answer={answer} name="processors">
         {resultOf}
       </AnswerView>
-      <CodeLine text={["trunkline host baseline", ...hosts.map(shellWord)].join(" ")} />
+      <CodeLine text={commandLine`trunkline host baseline ${hosts}`} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 /** Actions for several hosts. Each host has its own request, so that one failure does not affect the others. */
 import { useState } from "react";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { HostName, HostObservation } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -10,7 +10,6 @@ import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { useNotices } from "../../notices/notices.tsx";
-import { shellWord } from "../../show/shell-word.ts";
 import { plural } from "../../show/units.ts";
 
 const actions = {
@@ -18,17 +17,17 @@ const actions = {
     title: "Enter maintenance mode",
     description:
       "All VMs are migrated to other hosts. The hosts accept no VMs until they exit maintenance mode. Afterwards, their pages offer to migrate the VMs back.",
-    command: "trunkline host maintenance enter",
+    command: ["maintenance", "enter"],
   },
   standby: {
     title: "Enter standby",
     description: "Each host is evacuated and powered off if the other hosts have enough capacity.",
-    command: "trunkline host standby",
+    command: ["standby"],
   },
   wake: {
     title: "Wake up",
     description: "Each host accepts VMs again after its network was verified.",
-    command: "trunkline host wake",
+    command: ["wake"],
   },
 } as const;
 
@@ -115,7 +114,7 @@ function Confirm({ action, hosts, close, onDone }: ConfirmProps) {
           </li>
         ))}
       </ul>
-      <CodeLine text={hosts.map((name) => `${command} ${shellWord(name)}`).join("\n")} />
+      <CodeLine text={hosts.map((name) => commandLine`trunkline host ${command} ${name}`).join("\n")} />
     </Dialog>
   );
 }

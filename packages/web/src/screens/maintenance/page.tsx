@@ -1,6 +1,6 @@
 import { useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { hostName } from "@trunkline/model";
+import { commandLine, hostName } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
@@ -12,7 +12,6 @@ import { limits } from "../../limits.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { evacuated } from "../../show/evacuated.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -109,7 +108,7 @@ export function Page() {
       </AnswerView>
       <div className={state === "no" ? "tl-page-end" : "tl-prose"}>
         <CodeLine
-          text={`trunkline host maintenance ${next} ${shellWord(name)}`}
+          text={commandLine`trunkline host maintenance ${next} ${name}`}
           curl={curlOf("maintenance.change", { params: { name }, body: bodyOf(next) })}
         />
         {state === "no" && manager?.allows.length !== 0 && (

@@ -3,7 +3,7 @@ import { Button, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useMemo } from "react";
 import type { ReactNode } from "react";
 import { useNavigate, useSearchParams } from "react-router";
-import { hostName } from "@trunkline/model";
+import { commandLine, hostName } from "@trunkline/model";
 import type { BatchPlan, BulkPlan, TrunklineError } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
@@ -19,10 +19,8 @@ import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
 import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
-import type { Options } from "../../moves/options.ts";
 import { useMay } from "../../session/session.ts";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { duration, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -33,7 +31,7 @@ import { SkippedVms } from "../../vms/skipped-vms.tsx";
 import { useBulkPlan } from "../../vms/use-bulk-plan.ts";
 import { AdvancedOptions } from "./advanced-options.tsx";
 import { useClose } from "./use-close.ts";
-import { optionTexts, optionsOf } from "./move-spec.ts";
+import { commandOptions, optionsOf } from "./move-spec.ts";
 import "./migrate.css";
 
 interface ManyProps {
@@ -57,14 +55,19 @@ function Checked({ vms }: ManyProps) {
   const left = new Set<string>([...(plan.data?.blocked ?? []), ...(plan.data?.stays ?? [])].map(({ vm }) => vm));
   const going = [...vms.values()].filter(({ id }) => !left.has(id));
   const body = { moves: moves(going.map(({ id }) => id)), ...options };
-  const names = going.map(({ name }) => shellWord(target === undefined ? name : `${name}=${target}`));
+  const names = going.map(({ name }) => (target === undefined ? name : `${name}=${target}`));
   return (
     <Form
       vms={vms}
       going={plan.data === undefined ? undefined : going.length}
       isFrozen={isFrozen}
       error={create.error}
-      command={<CodeLine text={commandOf("batch run", names, options)} curl={curlOf("batches.create", { body })} />}
+      command={
+        <CodeLine
+          text={commandLine`trunkline batch run ${names} ${commandOptions(options)}`}
+          curl={curlOf("batches.create", { body })}
+        />
+      }
       begin={() => create.mutate({ body }, { onSuccess: showMigrations })}
     >
       <AnswerView answer={plan} name="plan">
@@ -108,17 +111,13 @@ function Estimated({ vms }: ManyProps) {
   const showMigrations = useShowMigrations();
   // Memoized, because the commands contain all VMs.
   const command = useMemo(() => {
-    const names = [...vms.values()].map(({ name }) => shellWord(name));
+    const names = [...vms.values()].map(({ name }) => name);
     const withNames = (some: readonly string[]): string =>
-      commandOf(
-        `bulk run migrate${options.target === undefined ? "" : ` --to ${shellWord(options.target)}`}`,
-        some,
-        options,
-      );
+      commandLine`trunkline bulk run migrate ${{ "--to": options.target }} ${some} ${commandOptions(options)}`;
     const hidden = plural(names.length - limits.namesInCommand, "more VM");
     return {
       text: withNames(names),
-      shown: withNames([...names.slice(0, limits.namesInCommand), `… (${hidden})`]),
+      shown: `${withNames(names.slice(0, limits.namesInCommand))} … (${hidden})`,
       curl: curlOf("bulk.create", { body: { ...options, vms: [...idsOf(vms)] } }),
     };
   }, [vms, options]);
@@ -172,9 +171,6 @@ function useShowMigrations(): () => void {
     void navigate("/moves");
   };
 }
-
-const commandOf = (command: string, names: readonly string[], options: Options): string =>
-  [`trunkline ${command}`, ...names, ...optionTexts(options)].join(" ");
 
 interface FormProps extends ManyProps {
   /** Number of VMs that will migrate. undefined: not known yet. */

@@ -4,7 +4,7 @@ import { Alert, Button, Checkbox, Radio } from "@patternfly/react-core";
 import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate, useSearchParams } from "react-router";
-import { freeMemoryText } from "@trunkline/model";
+import { commandLine, freeMemoryText } from "@trunkline/model";
 import type { MovePreview, CheaperTime, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
@@ -23,7 +23,6 @@ import type { NetworkImpactProps } from "../../moves/network-impact.tsx";
 import { obstacleOf, isOutOfReach } from "../../moves/verdict.ts";
 import { Age } from "../../show/age.tsx";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { shortCheck } from "../../show/short-text.ts";
 import { duration, gibibytes } from "../../show/units.ts";
 import { useMay, useCaller } from "../../session/session.ts";
@@ -31,7 +30,7 @@ import { useCommand } from "../../commands/commands.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { AdvancedOptions } from "./advanced-options.tsx";
 import { FixNetwork } from "./fix-network.tsx";
-import { optionTexts, optionsOf } from "./move-spec.ts";
+import { commandOptions, optionsOf } from "./move-spec.ts";
 import { useClose } from "./use-close.ts";
 import type { Options } from "../../moves/options.ts";
 import { TargetTable, usePreviewTo } from "../../moves/target-table.tsx";
@@ -131,7 +130,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
       </>
     );
   }
-  const command = ["trunkline migrate", shellWord(name), "--to", target ?? "HOST", ...optionTexts(options)].join(" ");
+  const command = commandLine`trunkline migrate ${name} --to ${target ?? "HOST"} ${commandOptions(options)}`;
   const isRisky = options.allowPostCopy === true || options.mode === "postcopy";
   return (
     <form onSubmit={submit} onKeyDown={onKeyDown}>

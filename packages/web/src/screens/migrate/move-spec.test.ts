@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { optionTexts, optionsOf } from "./move-spec.ts";
+import { commandLine } from "@trunkline/model";
+import { commandOptions, optionsOf } from "./move-spec.ts";
 
 test("the address and the command say the same", () => {
   const search = new URLSearchParams(
@@ -15,7 +16,7 @@ test("the address and the command say the same", () => {
     handover: false,
     accept: ["placement"],
   });
-  expect(optionTexts(options).join(" ")).toBe(
+  expect(commandLine`${commandOptions(options)}`).toBe(
     "--mode precopy --rate 200M --max-downtime 300 --copy-storage full --allow-postcopy --no-handover --accept placement",
   );
 });
@@ -26,5 +27,5 @@ test("an address that makes no sense asks for nothing", () => {
 
 test("a VM that is off needs --allow-offline", () => {
   const options = optionsOf(new URLSearchParams(), [{ power: "running" }, { power: "shutoff" }]);
-  expect(optionTexts(options)).toEqual(["--allow-offline"]);
+  expect(commandLine`${commandOptions(options)}`).toBe("--allow-offline");
 });

@@ -1,5 +1,5 @@
 /** Migration options: read from the address, and written as options of the command line. */
-import type { PowerState } from "@trunkline/model";
+import type { CommandOptions, PowerState } from "@trunkline/model";
 import type { Options } from "../../moves/options.ts";
 
 export const modes = ["auto", "precopy", "auto-converge", "postcopy"] as const;
@@ -27,16 +27,18 @@ export function optionsOf(search: URLSearchParams, vms: Iterable<{ readonly powe
 const positive = (text: string | null): number | undefined =>
   text !== null && /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined;
 
-export function optionTexts(options: Options): readonly string[] {
+export function commandOptions(options: Options): readonly CommandOptions[] {
   const { mode, maxRateBps, maxDowntimeMs, copyStorage, allowPostCopy, handover, accept = [] } = options;
   return [
-    ...(mode === undefined ? [] : [`--mode ${mode}`]),
-    ...(maxRateBps === undefined ? [] : [`--rate ${maxRateBps / bitsPerMegabit}M`]),
-    ...(maxDowntimeMs === undefined ? [] : [`--max-downtime ${maxDowntimeMs}`]),
-    ...(copyStorage === undefined ? [] : [`--copy-storage ${copyStorage}`]),
-    ...(allowPostCopy === true ? ["--allow-postcopy"] : []),
-    ...(handover === false ? ["--no-handover"] : []),
-    ...(options.allowOffline === true ? ["--allow-offline"] : []),
-    ...accept.map((rule) => `--accept ${rule}`),
+    {
+      "--mode": mode,
+      "--rate": maxRateBps === undefined ? undefined : `${maxRateBps / bitsPerMegabit}M`,
+      "--max-downtime": maxDowntimeMs,
+      "--copy-storage": copyStorage,
+      "--allow-postcopy": allowPostCopy,
+      "--no-handover": handover === false,
+      "--allow-offline": options.allowOffline,
+    },
+    ...accept.map((rule) => ({ "--accept": rule })),
   ];
 }

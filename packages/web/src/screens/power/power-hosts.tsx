@@ -1,5 +1,6 @@
 import { Checkbox, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useState } from "react";
+import { commandLine } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAutomation, PowerPlan, StandbyPhase, StandbyPreview } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -16,7 +17,6 @@ import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
 const texts = {
@@ -76,7 +76,7 @@ function StandbyDialog({ host, action, close, begin }: StandbyDialogProps) {
           </>
         )}
       </AnswerView>
-      <CodeLine text={`trunkline host ${action} ${shellWord(host)}${force ? " --force" : ""}`} />
+      <CodeLine text={commandLine`trunkline host ${action} ${host} ${{ "--force": force }}`} />
     </Dialog>
   );
 }

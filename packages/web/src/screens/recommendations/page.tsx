@@ -1,7 +1,7 @@
 import "./recommendations.css";
 import { Button } from "@patternfly/react-core";
 import { useSearchParams, useNavigate } from "react-router";
-import { listText } from "@trunkline/model";
+import { commandLine, listText } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
 import { useEffect, useRef } from "react";
 import type { InputOf } from "@trunkline/api";
@@ -148,7 +148,7 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
       </p>
       <div className="tl-recommended__end">
         <CodeLine
-          text={`trunkline balance --threshold ${threshold} --apply`}
+          text={commandLine`trunkline balance --threshold ${threshold} --apply`}
           curl={curlOf("batches.create", batchOf(accepted))}
         />
         {why !== undefined && <span className="tl-subtle">{why}</span>}

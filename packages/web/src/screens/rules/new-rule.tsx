@@ -1,5 +1,5 @@
 /** Form for a new or changed rule. Its preview shows the migrations that the rule would cause, and conflicts with other rules. */
-import { ruleMembers } from "@trunkline/model";
+import { commandLine, ruleMembers } from "@trunkline/model";
 import { Button, Form, FormGroup, FormSelect, FormSelectOption, Alert } from "@patternfly/react-core";
 import { useState } from "react";
 import type { HostName, Rule, RuleKind, RuleLevel, RulePreview } from "@trunkline/model";
@@ -10,7 +10,6 @@ import { HostPicker, VmPicker } from "../../controls/name-picker.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { ruleStateTexts } from "../../show/rule-state-text.ts";
 import { plural } from "../../show/units.ts";
 
@@ -64,15 +63,13 @@ export function NewRule({ vms: picked, edited, onClose }: NewRuleProps) {
     setTried(true);
     if (missing === "") act();
   };
-  const command = [
-    "trunkline rule add",
-    fieldTexts[kind] ?? kind,
-    ...[name === "" ? "NAME" : name, ...vms].map(shellWord),
-    ...(body.hosts.length > 0 ? ["--host", ...body.hosts.map(shellWord)] : []),
-    ...(level === "should" ? ["--should"] : []),
-    ...(body.per === undefined ? [] : ["--domains"]),
-    ...(edited === undefined ? [] : ["--replace"]),
-  ].join(" ");
+  const options = {
+    "--host": body.hosts,
+    "--should": level === "should",
+    "--domains": body.per !== undefined,
+    "--replace": edited !== undefined,
+  };
+  const command = commandLine`trunkline rule add ${fieldTexts[kind] ?? kind} ${name || "NAME"} ${vms} ${options}`;
   return (
     <Panel title={edited === undefined ? "New rule" : `Edit rule ${name}`}>
       <Form

@@ -2,6 +2,7 @@
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import type { AnswerOf } from "@trunkline/api";
+import { commandLine } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
@@ -14,7 +15,6 @@ import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
-import { shellWord } from "../../show/shell-word.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { mailAddressOf, mailServerOf, noServer } from "./mail-server.ts";
 
@@ -71,15 +71,12 @@ function MailForm({ mail }: { readonly mail: Mail }) {
       { body: { mail: null } },
       { onError: (error) => notify(refusalNotice("Could not turn off mail notifications", error)) },
     );
-  const command = [
-    "trunkline alarm mail --smtp",
-    shellWord(server.host === "" ? "SERVER" : address),
-    "--from",
-    shellWord(from || "SENDER"),
-    "--to",
-    ...(to.length === 0 ? ["RECIPIENT"] : to.map(shellWord)),
-    ...(password === "" ? [] : ["--password < password-file"]),
-  ].join(" ");
+  const options = {
+    "--smtp": server.host === "" ? "SERVER" : address,
+    "--from": from || "SENDER",
+    "--to": to.length === 0 ? "RECIPIENT" : to,
+  };
+  const command = `${commandLine`trunkline alarm mail ${options}`}${password === "" ? "" : " --password < password-file"}`;
   return (
     <div className="tl-fields">
       <ErrorAlert error={change.error} />

@@ -1,14 +1,13 @@
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
 import { useState } from "react";
-import { roles } from "@trunkline/model";
+import { commandLine, roles } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useNotices } from "../../notices/notices.tsx";
-import { shellWord } from "../../show/shell-word.ts";
 
 type User = AnswerOf<"users.list">["items"][number];
 
@@ -78,8 +77,8 @@ function UserDialog({ user: { name, role: before }, close }: { readonly user: Us
             onChange={(_, value) => setPassword(value)}
           />
         </FormGroup>
-        {role !== before && <CodeLine text={`trunkline user role ${shellWord(name)} ${role}`} />}
-        {password !== "" && <CodeLine text={`trunkline user password ${shellWord(name)}`} />}
+        {role !== before && <CodeLine text={commandLine`trunkline user role ${name} ${role}`} />}
+        {password !== "" && <CodeLine text={commandLine`trunkline user password ${name}`} />}
       </div>
     </Dialog>
   );

@@ -4,7 +4,7 @@
  */
 import { faultLevels } from "@trunkline/api";
 import type { FaultLevel, InputOf } from "@trunkline/api";
-import { shellWord } from "../../show/shell-word.ts";
+import { commandLine } from "@trunkline/model";
 
 export interface Spec {
   readonly scenario: string;
@@ -54,11 +54,7 @@ export function withValue(policy: string, name: string, value: string): string {
 }
 
 export const commandOf = ({ scenario, a, b, seed, seeds, faults }: Spec): string =>
-  [
-    `trunkline simulate ${shellWord(`scenarios/${scenario}`)}`,
-    ...[a, b].map((policy) => `--compare ${shellWord(policy)}`),
-    `--seed ${seed} --seeds ${seeds} --faults ${faults}`,
-  ].join(" ");
+  commandLine`trunkline simulate scenarios/${scenario} --compare ${a} --compare ${b} --seed ${seed} --seeds ${seeds} --faults ${faults}`;
 
 export const requestOf = ({ scenario, a, b, seed, seeds, faults }: Spec): InputOf<"scenarios.compare"> => ({
   params: { name: scenario },

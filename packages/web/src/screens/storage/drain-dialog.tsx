@@ -1,4 +1,5 @@
 import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from "@patternfly/react-core";
+import { commandLine } from "@trunkline/model";
 import type { StoragePool } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -6,7 +7,6 @@ import { useAct } from "../../data/use-act.ts";
 import { useActionPreview } from "../../data/use-preview.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { OldFiles, PlanList } from "./plan-list.tsx";
@@ -52,7 +52,7 @@ export function DrainDialog({ pool: { id, name, hosts }, nameOf, close }: DrainD
           )}
         </AnswerView>
         <CodeLine
-          text={["trunkline storage drain", shellWord(host), shellWord(name)].join(" ")}
+          text={commandLine`trunkline storage drain ${host} ${name}`}
           curl={curlOf("storage.drain", { body })}
         />
       </ModalBody>

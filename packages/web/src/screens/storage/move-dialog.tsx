@@ -10,6 +10,7 @@ import {
 } from "@patternfly/react-core";
 import { useState } from "react";
 import { useNavigate } from "react-router";
+import { commandLine } from "@trunkline/model";
 import type { DiskFormat, DiskMovePreview, DiskUse, StoragePool } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -22,7 +23,6 @@ import { within } from "../../moves/forecast.tsx";
 import { ratesMbps } from "../../moves/rates.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { duration, megabits, dataSize } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
@@ -65,15 +65,8 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
         onError: (error) => notify(refusalNotice(`Could not move ${target} of ${vmName}`, error)),
       },
     );
-  const command = [
-    "trunkline disk move",
-    shellWord(vmName),
-    target,
-    "--to",
-    shellWord(to || "POOL"),
-    ...(format === undefined ? [] : ["--format", format]),
-    ...(maxRateBps === "" ? [] : ["--rate", maxRateBps]),
-  ].join(" ");
+  const options = { "--to": to || "POOL", "--format": format, "--rate": maxRateBps || undefined };
+  const command = commandLine`trunkline disk move ${vmName} ${target} ${options}`;
   const title = `Move ${target} of ${vmName}`;
   return (
     <Modal variant="medium" isOpen onClose={close} aria-label={title}>

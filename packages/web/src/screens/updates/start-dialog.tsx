@@ -1,5 +1,6 @@
 import { Checkbox, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useState } from "react";
+import { commandLine } from "@trunkline/model";
 import type { HostUpdates, PlannedHostUpdate, UpdateOptions } from "@trunkline/model";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
@@ -11,7 +12,6 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
 import { curlOf } from "../../show/curl.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { plural, roughly, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -40,15 +40,14 @@ export function StartDialog({ close }: { readonly close: () => void }) {
   const chosen = due.filter(({ host, problems }) => selected?.has(host) ?? problems.length === 0);
   const hosts = chosen.map(({ host }) => host);
   const body = { hosts, ...planned, pause: pause === "none" ? undefined : pause, atOnce: Number(atOnce) };
-  const command = [
-    "trunkline host update run",
-    ...hosts.map(shellWord),
-    ...(reboot === "needed" ? [] : [`--reboot ${reboot}`]),
-    ...(pause === "none" ? [] : [`--pause ${pause}`]),
-    ...(returnTo === "home" ? [] : [`--return ${returnTo}`]),
-    ...(atOnce === "1" ? [] : [`--at-once ${atOnce}`]),
-    ...(acceptLicenses ? ["--accept-licenses"] : []),
-  ].join(" ");
+  const options = {
+    "--reboot": reboot !== "needed" && reboot,
+    "--pause": pause !== "none" && pause,
+    "--return": returnTo !== "home" && returnTo,
+    "--at-once": atOnce !== "1" && atOnce,
+    "--accept-licenses": acceptLicenses,
+  };
+  const command = commandLine`trunkline host update run ${hosts} ${options}`;
   const totalMs = chosen.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0);
   return (
     <Dialog

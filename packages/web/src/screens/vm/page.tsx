@@ -1,6 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
 import type { VmEntry, VmId } from "@trunkline/model";
-import { managedFacts } from "@trunkline/model";
+import { commandLine, managedFacts } from "@trunkline/model";
 import { ObjectAlarms } from "../../alarms/alarm-list.tsx";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -30,7 +30,6 @@ import { OnRequest } from "../../controls/on-request.tsx";
 import { CockpitLink } from "../../hosts/cockpit-link.tsx";
 import { TargetTable } from "../../moves/target-table.tsx";
 import { cpuControlText } from "../../show/cpu-control-text.ts";
-import { shellWord } from "../../show/shell-word.ts";
 import { Peers } from "./peers.tsx";
 
 interface TargetsProps {
@@ -56,7 +55,7 @@ function Targets({ vm, name, source, isOff }: TargetsProps) {
           />
         )}
       </OnRequest>
-      <CodeLine text={`trunkline vm targets ${shellWord(name)}`} />
+      <CodeLine text={commandLine`trunkline vm targets ${name}`} />
     </Panel>
   );
 }
