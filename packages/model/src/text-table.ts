@@ -1,3 +1,5 @@
+import { printable } from "./printable.ts";
+
 export interface Column<T> {
   readonly title: string;
   readonly value: (row: T) => string;
@@ -6,14 +8,21 @@ export interface Column<T> {
   readonly isDetail?: boolean;
 }
 
-export function table<T>(rows: readonly T[], allColumns: readonly Column<T>[], verbose = false): string {
+export const table = <T>(rows: readonly T[], columns: readonly Column<T>[], verbose = false): string =>
+  tableLines(rows, columns, verbose).join("\n");
+
+export function tableLines<T>(
+  rows: readonly T[],
+  allColumns: readonly Column<T>[],
+  verbose = false,
+): readonly string[] {
   const columns = allColumns.filter(({ isDetail }) => verbose || isDetail !== true);
   const cells = [
     columns.map((column) => column.title),
-    ...rows.map((row) => columns.map((column) => column.value(row))),
+    ...rows.map((row) => columns.map((column) => printable(column.value(row)))),
   ];
   const widths = columns.map((_, index) => Math.max(...cells.map((line) => line[index]?.length ?? 0)));
-  const lines = cells.map((line) =>
+  return cells.map((line) =>
     line
       .map((cell, index) => {
         const width = widths[index] ?? 0;
@@ -22,5 +31,4 @@ export function table<T>(rows: readonly T[], allColumns: readonly Column<T>[], v
       .join("  ")
       .trimEnd(),
   );
-  return lines.join("\n");
 }

@@ -73,7 +73,8 @@ function commandsOf(moves: readonly ExportedMove[], format: ExportFormat): reado
 /** CloudStack's own search for a name also finds names that contain it. */
 function cloudstackCommand({ vm, target }: ExportedMove): string {
   const filter = `.host[] | select(.name == ${JSON.stringify(target)}) | .id`;
-  const find = `hostid=$(cmk -o json list hosts type=Routing filter=id,name | ${commandLine`jq -er ${filter}`})`;
+  const list = "cmk -o json list hosts type=Routing filter=id,name";
+  const find = `hostid=$(${list} | ${commandLine`jq -er ${filter}`})`;
   return `${find} && ${commandLine`cmk migrate virtualmachine virtualmachineid=${vm.id}`} hostid="$hostid"`;
 }
 

@@ -1,6 +1,6 @@
 /** Asks for confirmation at the terminal. Without a terminal, --yes is required. */
 import { createInterface } from "node:readline/promises";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, printable } from "@trunkline/model";
 import type { GlobalOptions } from "../context.ts";
 import { note } from "../output/print.ts";
 
@@ -17,7 +17,7 @@ export async function confirm(options: ConfirmOptions, question: string): Promis
     });
   const prompt = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const answer = await prompt.question(`${question} [y/N] `);
+    const answer = await prompt.question(`${printable(question)} [y/N] `);
     if (/^y(es)?$/i.test(answer.trim())) return;
   } finally {
     prompt.close();

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { InputOf } from "@trunkline/api";
-import { TrunklineError, roles, scopes, table } from "@trunkline/model";
+import { TrunklineError, roles, scopes, tableLines } from "@trunkline/model";
 import type { Role, Scope } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -108,7 +108,7 @@ async function listUsers(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ users: items });
   else
     printText(
-      table(items, [
+      tableLines(items, [
         { title: "USER", value: (row) => row.name },
         { title: "ROLE", value: (row) => row.role },
         { title: "LOGIN", value: (row) => (row.isFromProvider === true ? "OpenID provider" : "password") },
@@ -149,7 +149,7 @@ async function listTokens(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ tokens: items });
   else
     printText(
-      table(items, [
+      tableLines(items, [
         { title: "TOKEN", value: (row) => row.name },
         { title: "ROLE", value: (row) => row.role },
         { title: "SCOPES", value: (row) => row.scopes?.join(",") ?? "all" },

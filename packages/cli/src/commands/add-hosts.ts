@@ -11,6 +11,7 @@ import { hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import type { InspectedHost } from "./inspect-hosts.ts";
 import { memory } from "../output/units.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface AddOptions extends GlobalOptions {
   readonly name?: string;
@@ -84,11 +85,11 @@ async function add(destinations: readonly string[], options: AddOptions): Promis
   if (failed.length > 0) process.exitCode = exitCode.failed;
 }
 
-function addedText({ name, uri, figures, reach }: Host): string {
+function addedText({ name, uri, figures, reach }: Host): Lines {
   const added = `host ${name} was added: ${uri}`;
   if (figures !== null) return `${added}, ${memory(figures.memoryMiB)}`;
   const why = reach.kind === "unreachable" ? `: ${reach.why}` : "";
-  return `${added}\n  its VMs could not be read yet${why}\n  check its state with: trunkline host list`;
+  return [added, `  its VMs could not be read yet${why}`, "  check its state with: trunkline host list"];
 }
 
 const knownAs = (destination: string, name: string): string =>
@@ -115,13 +116,11 @@ async function preview(destinations: readonly string[], options: AddOptions): Pr
     });
   else {
     for (const { name, uri, memoryMiB, profile } of seen)
-      printText(
-        [
-          `host ${name} can be added: ${uri}, ${memory(memoryMiB)}`,
-          ...hostProfileLines(profile, options.verbose),
-          "",
-        ].join("\n"),
-      );
+      printText([
+        `host ${name} can be added: ${uri}, ${memory(memoryMiB)}`,
+        ...hostProfileLines(profile, options.verbose),
+        "",
+      ]);
     for (const { error } of failed) note(`${error.message}. ${error.hint}`);
   }
   if (failed.length > 0) process.exitCode = exitCode.failed;

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import { TrunklineError, durationText, table } from "@trunkline/model";
+import { TrunklineError, durationText, tableLines } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
 import { readPassword } from "../access/read-password.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
@@ -9,6 +9,8 @@ import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { verdictLine } from "../output/verdict-text.ts";
 import { localTime } from "../output/units.ts";
+import type { Lines } from "../output/lines.ts";
+import { paragraphs } from "../output/lines.ts";
 
 export function addAlarmCommands(program: Command): void {
   const alarm = program.command("alarm").description("problems that need attention");
@@ -24,7 +26,7 @@ export function addAlarmCommands(program: Command): void {
       );
       const alarms = items.length === 0 ? ["no alarms"] : items.map(alarmText);
       if (options.json === true) printJson({ alarms: items, verdicts });
-      else printText([...alarms, "", ...verdicts.map((one) => verdictLine(one.subject, one))].join("\n").trimEnd());
+      else printText(paragraphs([alarms, verdicts.map((one) => verdictLine(one.subject, one))]));
     });
   alarm
     .command("history")
@@ -89,9 +91,7 @@ export function addAlarmCommands(program: Command): void {
         printText(
           items.length === 0
             ? "no receiver is configured: set one up with trunkline alarm mail or alarm webhook, or in the configuration file (trunkline help alarms)"
-            : items
-                .map(({ name, problem }) => `${name}: ${problem === null ? "taken" : `not sent, ${problem}`}`)
-                .join("\n"),
+            : items.map(({ name, problem }) => `${name}: ${problem === null ? "taken" : `not sent, ${problem}`}`),
         );
       if (items.length === 0 || items.some(({ problem }) => problem !== null)) process.exitCode = exitCode.failed;
     });
@@ -111,7 +111,7 @@ async function history({ about, ...options }: GlobalOptions & { readonly about?:
   else if (changes.length === 0) printText("no alarms were found");
   else
     printText(
-      table(changes, [
+      tableLines(changes, [
         { title: "TIME", value: ({ at }) => localTime(at) },
         {
           title: "CHANGE",
@@ -191,11 +191,15 @@ async function mail({ smtp, from, to, password, off, ...globals }: MailOptions):
     );
 }
 
-const alarmText = ({ id, severity, title, why, since, acknowledged }: Alarm): string =>
-  [
+function alarmText({ id, kind, severity, title, why, since, acknowledged }: Alarm): Lines {
+  const reason = `${why}${since === null ? "" : ` (since ${localTime(since)})`}`;
+  // Only this kind has further lines, with advice.
+  const reasons = kind === "vm-at-risk" ? reason.split("\n") : [reason];
+  return [
     `${severity.padEnd("critical".length)}  ${title}`,
-    `          ${why.replaceAll("\n", "\n          ")}${since === null ? "" : ` (since ${localTime(since)})`}`,
+    reasons.map((line) => `          ${line}`),
     acknowledged === undefined
       ? `          id: ${id}`
       : `          acknowledged by ${acknowledged.by}${acknowledged.comment === "" ? "" : `: ${acknowledged.comment}`}`,
-  ].join("\n");
+  ];
+}

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { subjectParts } from "@trunkline/api";
 import type { AnswerOf } from "@trunkline/api";
-import { table } from "@trunkline/model";
+import { tableLines } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
@@ -28,7 +28,7 @@ export function addAuditCommands(program: Command): void {
       if (options.json === true) printJson({ audit: items });
       else
         printText(
-          table(
+          tableLines(
             items,
             [
               { title: "TIME", value: (row) => localTime(row.at) },

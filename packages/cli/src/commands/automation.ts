@@ -25,7 +25,7 @@ export function addAutomationCommands(program: Command): void {
         ...(step.state === "good" ? [] : [`  ${step.command}`]),
       ]);
       if (options.json === true) printJson({ steps: items });
-      else printText(lines.join("\n"));
+      else printText(lines);
     });
   automation
     .command("show")
@@ -75,7 +75,8 @@ function print(automation: Automation, options: GlobalOptions): void {
   if (options.json === true) printJson({ automation });
   else if (!automation.paused) printText("automation is on");
   else
-    printText(
-      `automation has been paused since ${localTime(automation.since)} by ${automation.by}: ${automation.reason}\n${whilePaused}`,
-    );
+    printText([
+      `automation has been paused since ${localTime(automation.since)} by ${automation.by}: ${automation.reason}`,
+      whilePaused,
+    ]);
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
-import { TrunklineError, batchId, commandLine, table } from "@trunkline/model";
+import { TrunklineError, batchId, commandLine, tableLines } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -128,7 +128,7 @@ async function list(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ batches: items });
   else
     printText(
-      table(
+      tableLines(
         items,
         [
           { title: "BATCH", value: (row: Batch) => row.id },

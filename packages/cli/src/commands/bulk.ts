@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client, InputOf } from "@trunkline/api";
-import { TrunklineError, commandLine, countText, hostName, table } from "@trunkline/model";
+import { TrunklineError, commandLine, countText, hostName, tableLines } from "@trunkline/model";
 import type { BulkAction, BulkPlan, BulkTask } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -13,6 +13,7 @@ import { localTime, roughly } from "../output/units.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 import { followTask } from "../follow/follow-task.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface RunOptions extends GlobalOptions, MoveOptionTexts {
   readonly all?: boolean;
@@ -147,7 +148,7 @@ async function list(options: GlobalOptions): Promise<void> {
     return;
   }
   printText(
-    table(
+    tableLines(
       items,
       [
         { title: "TASK", value: (row: BulkTask) => row.id },
@@ -178,11 +179,11 @@ function show(task: BulkTask, options: GlobalOptions): void {
   if (state === "running") printText(`follow it with: ${commandLine`trunkline bulk show ${id}`}`);
 }
 
-function planText({ action, vms, skipped, hosts, predictedMs }: BulkPlan): string {
+function planText({ action, vms, skipped, hosts, predictedMs }: BulkPlan): Lines {
   const rows = hosts.map(({ host, leaving, arriving }) =>
     action === "migrate" ? `  ${host}: ${leaving} leave, ${arriving} arrive` : `  ${host}: ${leaving}`,
   );
   const left = skipped.map(({ why, vms: count, names }) => `  not changed: ${count} (${why}): ${names.join(", ")}`);
   const time = predictedMs === undefined ? "" : `, about ${roughly(predictedMs)}`;
-  return [`${actionText(action)} of ${countText(vms, "VM")}${time}`, ...rows, ...left].join("\n");
+  return [`${actionText(action)} of ${countText(vms, "VM")}${time}`, ...rows, ...left];
 }

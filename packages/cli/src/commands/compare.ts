@@ -39,7 +39,7 @@ export async function compare(
   if (options.json === true) printJson({ ...comparison, violations });
   else {
     note(comparison.about);
-    printText(comparisonText(comparison));
+    printText(comparisonText(comparison).split("\n"));
     if (comparison.seeds < runs.seeds)
       note(`the time limit was reached after ${comparison.seeds} of ${runs.seeds} seeds`);
     for (const { seed, policy, message, replay } of violations) {

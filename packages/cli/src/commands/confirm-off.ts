@@ -11,6 +11,7 @@ import { limits } from "../limits.ts";
 import { failoverText, restartsText } from "../output/failover-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { followTask } from "../follow/follow-task.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface ConfirmOffOptions extends ConfirmOptions {
   readonly force?: boolean;
@@ -70,10 +71,10 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
   });
 }
 
-function resultText(host: HostName, vms: readonly VmRestart[]): string {
+function resultText(host: HostName, vms: readonly VmRestart[]): Lines {
   if (vms.length === 0) return `no VM of ${host} needs to start on another host`;
   const running = vms.filter(({ phase }) => phase === "running").length;
-  return `${restartsText(vms)}\n${host} is confirmed off; running again: ${running} of ${countText(vms.length, "VM")}`;
+  return [restartsText(vms), `${host} is confirmed off; running again: ${running} of ${countText(vms.length, "VM")}`];
 }
 
 const isOpen = ({ phase }: VmRestart): boolean => phase === "lost" || phase === "starting";

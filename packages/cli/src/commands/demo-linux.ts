@@ -18,7 +18,7 @@ export interface LinuxStep {
 export async function runLinux(lab: string, json: boolean): Promise<readonly LinuxStep[]> {
   const steps: LinuxStep[] = [];
   for (const command of commands) {
-    (json ? note : printText)(`\n${administrator}# ${command}`);
+    (json ? note : printText)(["", `${administrator}# ${command}`]);
     const exitCode = await runOnMachine(lab, administrator, command.split(" "), json ? 2 : 1);
     steps.push({ command, exitCode });
   }

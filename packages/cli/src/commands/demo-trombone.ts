@@ -15,6 +15,7 @@ import type { GlobalOptions } from "../context.ts";
 import { requestAndFollow } from "../follow/follow-move.ts";
 import { note, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
+import type { Lines } from "../output/lines.ts";
 
 export interface TromboneStep {
   readonly step: "before" | "after" | "mended" | "evpn";
@@ -168,13 +169,13 @@ async function bothActive(lab: Lab, signal: AbortSignal): Promise<void> {
     }
 }
 
-function textOf(title: string, found: TromboneStep): string {
+function textOf(title: string, found: TromboneStep): Lines {
   const verdict = found.agrees ? "as predicted" : "NOT as predicted";
   return [
-    `\n${title}`,
+    ["", title],
     `  outbound   ${found.there.join(" > ")}`,
     `  inbound    ${found.back.join(" > ")}`,
     `  predicted  ${found.predictedFrames} frames between the sites for ${found.packets} packets and their replies`,
     `  counted    ${found.measuredFrames}: ${verdict}; ${found.answered} of ${found.packets} packets were answered`,
-  ].join("\n");
+  ];
 }

@@ -13,6 +13,7 @@ import { requestAndFollow } from "../follow/follow-move.ts";
 import { note, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
 import { checkLines, reportText } from "../output/text.ts";
+import type { Lines } from "../output/lines.ts";
 
 export interface DemoMove {
   readonly vm: string;
@@ -67,7 +68,7 @@ async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promis
     throw new TrunklineError("lab.failed", `the VM ${vmName} does not run on any host of the lab`, {
       hint: "Repair the lab with: trunkline lab up",
     });
-  note(`\n${title}`);
+  note(["", title]);
   const before = await guestStatus(lab);
 
   const printer = progressPrinter({ verbose: options.verbose === true });
@@ -129,7 +130,7 @@ function demoMove(
   };
 }
 
-function proofText(move: DemoMove, records: number, pages: number): string {
+function proofText(move: DemoMove, records: number, pages: number): Lines {
   const results = [
     {
       rule: "tcp-session",

@@ -13,6 +13,7 @@ import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
 import { checkLines, shortId } from "../output/text.ts";
 import { durationOf, rateOf, wholeNumber } from "./move-options.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface DiskMoveCommandOptions extends GlobalOptions {
   readonly to: string;
@@ -56,7 +57,7 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
   if (request.dryRun === true) {
     const report = await withClient(options, { acts: false }, async ({ client }) => await preview(client, request));
     if (options.json === true) printJson(report);
-    else printText([diskMoveVerdict(report), checkLines(report.checks, verbose), diskMovePlanText(report)].join("\n"));
+    else printText([diskMoveVerdict(report), checkLines(report.checks, verbose), diskMovePlanText(report)]);
     process.exitCode = report.outcome === "ready" ? exitCode.success : exitCode.failed;
     return;
   }
@@ -82,7 +83,7 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
       const report = await followDiskMove(client, request, printer, interrupt.signal);
       printer.end();
       if (options.json === true) printJson(report);
-      else printText([diskMoveReportText(report), ...blocksIn(report.checks)].join("\n"));
+      else printText([diskMoveReportText(report), ...blocksIn(report.checks)]);
       process.exitCode = report.outcome === "completed" ? exitCode.success : exitCode.failed;
     });
   } finally {
@@ -91,7 +92,7 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
   }
 }
 
-const blocksIn = (checks: DiskMovePreview["checks"]): readonly string[] =>
+const blocksIn = (checks: DiskMovePreview["checks"]): readonly Lines[] =>
   checks.some(({ severity }) => severity === "block") ? [checkLines(checks, false)] : [];
 
 async function preview(client: Client, request: DiskMoveBody): Promise<DiskMovePreview> {

@@ -16,7 +16,7 @@ export function addDoctorCommand(program: Command): void {
       const findings = await examine(options, thisMachine());
       const ok = healthy(findings);
       if (options.json === true) printJson({ ok, findings });
-      else printText(findingsText(findings));
+      else printText(findingsText(findings).split("\n"));
       process.exitCode = ok ? exitCode.success : exitCode.failed;
     });
 }

@@ -80,7 +80,7 @@ async function apply(options: ConfirmOptions): Promise<void> {
     printText(
       done.hosts.length === 0
         ? "no host needs to enter standby or wake up"
-        : done.hosts.map(({ standby }) => standbyText(standby)).join("\n"),
+        : done.hosts.map(({ standby }) => standbyText(standby)),
     );
   if (done.hosts.some(({ isDone }) => !isDone)) process.exitCode = exitCode.failed;
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { indexFabric, linkLoads, loadOverTime } from "@trunkline/fabric";
 import type { Fabric, LinkLoad, LoadTimeline, MoveLoad } from "@trunkline/fabric";
-import { TrunklineError, countText, table } from "@trunkline/model";
+import { TrunklineError, countText, tableLines } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
@@ -9,6 +9,7 @@ import { movesOf, openFabric, readText } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { printJson, printText } from "../output/print.ts";
 import { duration, percent, rate } from "../output/units.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface LoadOptions extends FabricOptions {
   readonly moves?: string;
@@ -49,22 +50,20 @@ async function load(options: LoadOptions): Promise<void> {
     return;
   }
   const links = options.all === true ? report.links : report.links.filter(isLoaded);
-  printText(
-    [
-      links.length === 0
-        ? `the load of all links is unknown: there are no measurements, no flows in the fabric document and ${moves.length === 0 ? "no --moves" : "no move with a known path"}`
-        : loadTable(links, { hasMoves: moves.length > 0, verbose: options.verbose === true }),
-      ...report.moves.map((move) =>
-        move.kind === "unknown"
-          ? `${move.endpoint} to ${move.target}: ${move.why}`
-          : `${move.endpoint} to ${move.target}: ${rate(move.bps)}${move.kind === "estimate" ? " at most" : ""}, limited by ${limitText(move.limitedBy)}`,
-      ),
-      ...(timeline === null ? [] : timelineLines(timeline)),
-      ...new Set(links.flatMap(({ afterUnknown }) => afterUnknown ?? [])),
-      ...uncounted(report.uncountedFlows.before.length),
-      ...(options.top === undefined ? [] : [talkerText(talkers)]),
-    ].join("\n"),
-  );
+  printText([
+    links.length === 0
+      ? `the load of all links is unknown: there are no measurements, no flows in the fabric document and ${moves.length === 0 ? "no --moves" : "no move with a known path"}`
+      : loadTable(links, { hasMoves: moves.length > 0, verbose: options.verbose === true }),
+    ...report.moves.map((move) =>
+      move.kind === "unknown"
+        ? `${move.endpoint} to ${move.target}: ${move.why}`
+        : `${move.endpoint} to ${move.target}: ${rate(move.bps)}${move.kind === "estimate" ? " at most" : ""}, limited by ${limitText(move.limitedBy)}`,
+    ),
+    ...(timeline === null ? [] : timelineLines(timeline)),
+    ...new Set(links.flatMap(({ afterUnknown }) => afterUnknown ?? [])),
+    ...uncounted(report.uncountedFlows.before.length),
+    ...(options.top === undefined ? [] : [talkerText(talkers)]),
+  ]);
 }
 
 interface Talker {
@@ -93,10 +92,10 @@ export function topTalkers({ vms }: Pick<Snapshot, "vms">, top: string): readonl
     .slice(0, count);
 }
 
-const talkerText = (talkers: readonly Talker[]): string =>
+const talkerText = (talkers: readonly Talker[]): Lines =>
   talkers.length === 0
     ? "the traffic of VMs is unknown, because it needs two measurements: use a running controller (trunkline serve)"
-    : table(talkers, [
+    : tableLines(talkers, [
         { title: "VM", value: ({ vm }) => vm },
         { title: "HOST", value: ({ host }) => host },
         { title: "SENDS", value: ({ sentBps }) => rate(sentBps), isNumber: true },
@@ -119,8 +118,8 @@ function linkView(load: LinkLoad): Record<string, unknown> {
 const loadTable = (
   links: readonly LinkLoad[],
   { hasMoves, verbose }: { readonly hasMoves: boolean; readonly verbose: boolean },
-): string =>
-  table(
+): Lines =>
+  tableLines(
     links,
     [
       { title: "FROM", value: ({ from }) => from },

@@ -11,7 +11,8 @@ import { importFile, observationsIn } from "../fabric/import-file.ts";
 import { readFabricFile } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { writeDocument } from "../fabric/write-document.ts";
-import { exitCode, note, printJson, printText } from "../output/print.ts";
+import { exitCode, note, printJson, printText, writeDocumentTo } from "../output/print.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface DiffOptions extends FabricOptions {
   readonly pcap?: string;
@@ -88,13 +89,11 @@ function secondsOf(text = "0"): number {
   return Number(text);
 }
 
-const differenceLines = (differences: readonly Difference[]): string =>
-  differences
-    .flatMap(({ kind, message, document, observed, certainty }) => [
-      `${certainty === "yes" ? "DIFFERS" : "perhaps"}  ${kind.padEnd(20)} ${message}`,
-      `         document: ${document ?? "–"}; network: ${observed}`,
-    ])
-    .join("\n");
+const differenceLines = (differences: readonly Difference[]): Lines =>
+  differences.flatMap(({ kind, message, document, observed, certainty }) => [
+    `${certainty === "yes" ? "DIFFERS" : "perhaps"}  ${kind.padEnd(20)} ${message}`,
+    `         document: ${document ?? "–"}; network: ${observed}`,
+  ]);
 
 async function importFrom(format: string, files: readonly string[], options: ImportOptions): Promise<void> {
   const into = options.into === undefined ? undefined : readFabricFile(options.into);
@@ -105,7 +104,7 @@ async function importFrom(format: string, files: readonly string[], options: Imp
   if (options.out !== undefined) writeDocument(options.out, document, options.force);
   if (options.json === true)
     printJson({ document, notes, ...(configs && { files: configs.files, openTrunks: configs.openTrunks }) });
-  else if (options.out === undefined) process.stdout.write(document);
+  else if (options.out === undefined) writeDocumentTo(process.stdout, document);
   else
     note(
       `${fabric.devices.length} devices, ${fabric.links.length} links and ${fabric.segments.length} segments written to ${options.out}`,

@@ -1,10 +1,11 @@
 import type { Command } from "commander";
 import { indexFabric, vlanReport } from "@trunkline/fabric";
 import type { Fabric, VlanPort, VlanReport } from "@trunkline/fabric";
-import { TrunklineError, table } from "@trunkline/model";
+import { TrunklineError, tableLines } from "@trunkline/model";
 import { demandKnown, openFabric } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { printJson, printText } from "../output/print.ts";
+import type { Lines } from "../output/lines.ts";
 
 export function addFabricVlanCommand(fabric: Command): void {
   fabric
@@ -59,12 +60,12 @@ const sources: Readonly<Record<VlanPort["knowledge"], string>> = {
   unread: "not read",
 };
 
-function vlanText(vlan: string, { segments, ports, stops }: VlanReport): string {
+function vlanText(vlan: string, { segments, ports, stops }: VlanReport): Lines {
   const names = segments.filter((name) => name !== vlan);
   return [
     `${/^\d+$/.test(vlan) ? `VLAN ${vlan}` : vlan}${names.length > 0 ? ` (${names.join(", ")})` : segments.length > 0 ? "" : " (no segment has this number)"}: ${ports.length} ports`,
     "",
-    table(ports, [
+    tableLines(ports, [
       { title: "DEVICE", value: ({ device }) => device },
       { title: "PORT", value: ({ port }) => port },
       { title: "VLAN", value: (port) => String(port.vlan), isNumber: true },
@@ -76,5 +77,5 @@ function vlanText(vlan: string, { segments, ports, stops }: VlanReport): string 
     ...(stops.length === 0
       ? ["the VLAN does not end at any link"]
       : ["the VLAN ends at", ...stops.map(({ link, why }) => `  ${link}: ${why}`)]),
-  ].join("\n");
+  ];
 }

@@ -11,13 +11,13 @@ import {
   sanitizedImport,
 } from "@trunkline/fabric";
 import type { Fabric, Flow } from "@trunkline/fabric";
-import { TrunklineError, table } from "@trunkline/model";
+import { TrunklineError, tableLines } from "@trunkline/model";
 import { findingsOf } from "../fabric/findings-of.ts";
 import { fixFabric } from "../fabric/fix.ts";
 import { demandKnown, movesOf, openFabric, openWithGaps } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { effectsWithout } from "../fabric/without.ts";
-import { exitCode, printJson, printText, note } from "../output/print.ts";
+import { exitCode, printJson, printText, note, writeDocumentTo } from "../output/print.ts";
 import { effectLines, findingLines, moveFindingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
 import { verdictLine } from "../output/verdict-text.ts";
 import { addFabricLoadCommand } from "./fabric-load.ts";
@@ -113,27 +113,25 @@ async function show(options: FabricOptions): Promise<void> {
     return;
   }
   const ports = fabric.devices.reduce((sum, device) => sum + device.ports.length, 0);
-  printText(
-    [
-      `${fabric.sites.length} sites, ${fabric.devices.length} devices with ${ports} ports, ${fabric.links.length} links, ` +
-        `${fabric.segments.length} segments, ${fabric.gateways.length} gateways, ${fabric.endpoints.length} endpoints, ${fabric.flows.length} flows`,
-      "",
-      table(fabric.devices, [
-        { title: "DEVICE", value: (device) => device.name },
-        { title: "KIND", value: (device) => device.kind },
-        { title: "SITE", value: (device) => device.site ?? "–" },
-        { title: "PORTS", value: (device) => String(device.ports.length), isNumber: true },
-        { title: "VMS", value: (device) => String(vmsAt(fabric, device.name)), isNumber: true },
-      ]),
-      "",
-      table(fabric.segments, [
-        { title: "SEGMENT", value: (segment) => segment.name },
-        { title: "VLAN", value: (segment) => String(segment.vlan), isNumber: true },
-        { title: "SUBNETS", value: (segment) => segment.subnets.join(", ") || "–" },
-        { title: "GATEWAYS", value: (segment) => gatewaysIn(fabric, segment.name) },
-      ]),
-    ].join("\n"),
-  );
+  printText([
+    `${fabric.sites.length} sites, ${fabric.devices.length} devices with ${ports} ports, ${fabric.links.length} links, ` +
+      `${fabric.segments.length} segments, ${fabric.gateways.length} gateways, ${fabric.endpoints.length} endpoints, ${fabric.flows.length} flows`,
+    "",
+    tableLines(fabric.devices, [
+      { title: "DEVICE", value: (device) => device.name },
+      { title: "KIND", value: (device) => device.kind },
+      { title: "SITE", value: (device) => device.site ?? "–" },
+      { title: "PORTS", value: (device) => String(device.ports.length), isNumber: true },
+      { title: "VMS", value: (device) => String(vmsAt(fabric, device.name)), isNumber: true },
+    ]),
+    "",
+    tableLines(fabric.segments, [
+      { title: "SEGMENT", value: (segment) => segment.name },
+      { title: "VLAN", value: (segment) => String(segment.vlan), isNumber: true },
+      { title: "SUBNETS", value: (segment) => segment.subnets.join(", ") || "–" },
+      { title: "GATEWAYS", value: (segment) => gatewaysIn(fabric, segment.name) },
+    ]),
+  ]);
 }
 
 const vmsAt = (fabric: Fabric, device: string): number =>
@@ -158,8 +156,8 @@ async function check(options: CheckOptions): Promise<void> {
   const verdict = networkVerdict(indexFabric(fabric), gaps);
   const summary = verdictLine("network", verdict);
   if (options.json === true) printJson({ findings, verdict });
-  else if (options.move !== undefined) printText(`${moveFindingLines(findings)}\n\n${summary}`);
-  else printText(findings.length === 0 ? summary : `${summary}\n${findingLines(findings)}`);
+  else if (options.move !== undefined) printText([moveFindingLines(findings), "", summary]);
+  else printText(findings.length === 0 ? summary : [summary, findingLines(findings)]);
   process.exitCode = findings.some(({ severity }) => severity === "block") ? exitCode.failed : exitCode.success;
 }
 
@@ -233,7 +231,7 @@ async function discover(options: GlobalOptions): Promise<void> {
     return;
   }
   printText(
-    table(items, [
+    tableLines(items, [
       { title: "SWITCH", value: ({ name }) => name },
       { title: "CHASSIS", value: ({ chassis }) => chassis },
       { title: "FOUND AT", value: ({ at }) => at.map(({ device, port }) => `${device}/${port}`).join(", ") },
@@ -248,6 +246,6 @@ async function exportFabric(options: ExportOptions): Promise<void> {
   for (const { path, message } of notes) note(`${path === "" ? "note" : path}: ${message}`);
   if (options.out !== undefined) writeDocument(options.out, document, options.force);
   if (options.json === true) printJson({ document, notes });
-  else if (options.out === undefined) process.stdout.write(document);
+  else if (options.out === undefined) writeDocumentTo(process.stdout, document);
   else note(`${fabric.devices.length} devices and ${fabric.links.length} links written to ${options.out}`);
 }

@@ -1,4 +1,4 @@
-import { countText, table } from "@trunkline/model";
+import { countText, tableLines } from "@trunkline/model";
 import type { Command } from "commander";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -26,7 +26,7 @@ export function addFindCommand(program: Command): void {
       if (options.json === true) printJson({ found: items, ...(withoutAddress > 0 ? { withoutAddress } : {}) });
       else if (items.length > 0)
         printText(
-          table(items, [
+          tableLines(items, [
             { title: "KIND", value: ({ kind }) => kind },
             { title: "NAME", value: ({ name }) => name },
             { title: "WHAT", value: ({ what }) => what },

@@ -12,6 +12,8 @@ import { limits } from "../limits.ts";
 import { leaseChangesText } from "../output/lease-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { followTask } from "../follow/follow-task.ts";
+import { paragraphs } from "../output/lines.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface PrepareOptions extends ConfirmOptions {
   readonly path?: string;
@@ -111,11 +113,11 @@ async function joined(
 
 function show(setups: readonly LeaseSetup[], { json }: { readonly json?: boolean }): void {
   if (json === true) printJson({ dryRun: true, hosts: setups });
-  else note(setups.map(leaseChangesText).join("\n\n"));
+  else note(paragraphs(setups.map(leaseChangesText)));
 }
 
-function endText({ host, seenBy, warnings }: LeaseSetup, action: Change["action"]): string {
+function endText({ host, seenBy, warnings }: LeaseSetup, action: Change["action"]): Lines {
   if (action === "undo") return `${host} has no lease any more, and its files are restored`;
-  if (action === "try-watchdog") return warnings.join("\n");
+  if (action === "try-watchdog") return warnings;
   return `${host} renews its lease${seenBy.length === 0 ? "" : `, which ${seenBy.join(" and ")} can see`}`;
 }

@@ -9,6 +9,7 @@ import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 import { addPrepareCommand } from "./ha-prepare.ts";
 import { failoverStatusText, failoverText, restartsText } from "../output/failover-text.ts";
+import { paragraphs } from "../output/lines.ts";
 
 interface RetryOptions extends GlobalOptions {
   readonly despiteAutostart?: boolean;
@@ -74,7 +75,7 @@ async function explain(name: string | undefined, options: GlobalOptions): Promis
   });
   if (options.json === true) printJson({ hosts: plans });
   else if (plans.length === 0) printText("there are no libvirt hosts, and Trunkline restarts only their VMs");
-  else printText(plans.map((plan) => failoverText(plan, options.verbose)).join("\n\n"));
+  else printText(paragraphs(plans.map((plan) => failoverText(plan, options.verbose))));
 }
 
 /** Proxmox VE and vSphere restart the VMs of their hosts themselves. */

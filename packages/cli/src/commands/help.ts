@@ -3,8 +3,9 @@ import { basename } from "node:path";
 import { Command, CommanderError } from "commander";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import { indexRows, pageText } from "../output/page-text.ts";
-import { printDocument, printJson, printText } from "../output/print.ts";
+import { printJson, printText } from "../output/print.ts";
 import { pageFiles, topicAliases } from "../pages.ts";
+import type { Lines } from "../output/lines.ts";
 
 export function addHelpCommand(program: Command): void {
   program
@@ -18,7 +19,7 @@ export function addHelpCommand(program: Command): void {
       if (words.length === 0) {
         const overview = await outlinedProgram();
         if (isJson) printJson({ commands: namesOf(overview), topics: [...pages.keys()] });
-        else printText(`${overview.helpInformation()}\n${topicsText(pages)}`);
+        else printText([overview.helpInformation().split("\n"), topicsText(pages)]);
         return;
       }
       const usage = commandAt(await buildProgram(words), words)?.helpInformation();
@@ -27,7 +28,9 @@ export function addHelpCommand(program: Command): void {
         throw unknownTopic(words, [...namesOf(await outlinedProgram()), ...pages.keys()]);
       if (isJson) printJson({ topic: words.join(" "), usage: usage ?? null, page: page ?? null });
       else
-        printDocument([usage, page === undefined ? undefined : pageText(page, columns())].filter(Boolean).join("\n"));
+        process.stdout.write(
+          `${[usage, page === undefined ? undefined : pageText(page, columns())].filter(Boolean).join("\n")}\n`,
+        );
     });
 }
 
@@ -50,7 +53,7 @@ const commandAt = (program: Command, words: readonly string[]): Command | undefi
     program,
   );
 
-function topicsText(pages: ReadonlyMap<string, string>): string {
+function topicsText(pages: ReadonlyMap<string, string>): Lines {
   const index = indexRows(pages.get("README") ?? "");
   const listed = new Set(["README", ...index.flatMap(({ topics }) => topics)]);
   const rows = [
@@ -64,7 +67,7 @@ function topicsText(pages: ReadonlyMap<string, string>): string {
     ...(part === rows[at - 1]?.part ? [] : ["", `${part}:`]),
     `  ${names.padEnd(width)}  ${about}`,
   ]);
-  return ["Pages of the manual; read one with trunkline help NAME:", ...lines].join("\n");
+  return ["Pages of the manual; read one with trunkline help NAME:", ...lines];
 }
 
 function unknownTopic(words: readonly string[], known: readonly string[]): TrunklineError {

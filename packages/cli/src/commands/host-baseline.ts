@@ -5,6 +5,7 @@ import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
+import type { Lines } from "../output/lines.ts";
 
 export function addBaselineCommand(host: Command): void {
   host
@@ -25,7 +26,7 @@ export function addBaselineCommand(host: Command): void {
     });
 }
 
-function textOf({ groups, common, whyNone = "", tiedVms, unchecked }: CpuBaseline, isVerbose: boolean): string {
+function textOf({ groups, common, whyNone = "", tiedVms, unchecked }: CpuBaseline, isVerbose: boolean): Lines {
   const ofGroups = groups.map(({ hosts, processor, extraFeatures }) => {
     const extra = isVerbose ? extraFeatures.join(", ") : countText(extraFeatures.length, "feature");
     return `  ${hosts.join(", ")}: ${processor}${extraFeatures.length === 0 ? "" : `, with ${extra} that others lack`}`;
@@ -41,5 +42,5 @@ function textOf({ groups, common, whyNone = "", tiedVms, unchecked }: CpuBaselin
     ...ofVms,
     ...unchecked.map(({ name, why }) => `${name} was not checked: ${why}`),
     ...(tiedVms.length + unchecked.length === 0 ? ["no running VM is tied to a host by its CPU"] : []),
-  ].join("\n");
+  ];
 }

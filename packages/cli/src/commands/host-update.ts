@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { countText, hostName, table } from "@trunkline/model";
+import { countText, hostName, tableLines } from "@trunkline/model";
 import type { HostUpdates } from "@trunkline/model";
 import { updatesVerdict } from "@trunkline/scheduler";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -9,6 +9,7 @@ import type { GlobalOptions } from "../context.ts";
 import { addUpdateRunCommands } from "./update-runs.ts";
 import { asKnownError, exitCode, note, printJson, printText } from "../output/print.ts";
 import { verdictLine } from "../output/verdict-text.ts";
+import type { Lines } from "../output/lines.ts";
 
 export function addUpdateCommands(host: Command): void {
   const update = host.command("update").description("updates of the hosts' own software");
@@ -50,13 +51,13 @@ async function check(names: readonly string[], options: GlobalOptions): Promise<
   else {
     printText(verdictLine("updates", verdict));
     if (hosts.length > 0) printText(textOf(hosts));
-    for (const { error } of failed) note(`${error.message}\n  ${error.hint}`);
+    for (const { error } of failed) note([error.message, `  ${error.hint}`]);
   }
   if (failed.length > 0) process.exitCode = exitCode.failed;
 }
 
-function textOf(hosts: readonly HostUpdates[]): string {
-  const overview = table(hosts, [
+function textOf(hosts: readonly HostUpdates[]): Lines {
+  const overview = tableLines(hosts, [
     { title: "HOST", value: ({ host }) => host },
     { title: "UPDATES", value: ({ updates }) => String(updates.length), isNumber: true },
     { title: "REBOOT", value: ({ reboot }) => (reboot.length === 0 ? "no" : "needed") },
@@ -74,5 +75,5 @@ function textOf(hosts: readonly HostUpdates[]): string {
       ...problems.map((problem) => `${host}: ${problem}`),
     ],
   );
-  return [overview, ...details].join("\n");
+  return [overview, ...details];
 }

@@ -37,6 +37,8 @@ import { findingLines } from "../output/text.ts";
 import { localTime } from "../output/units.ts";
 import { noCpuUseText, vmListText, containerTable } from "../output/vm-text.ts";
 import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
+import { paragraphs } from "../output/lines.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface SetOptions extends GlobalOptions {
   readonly migrationAddress: string;
@@ -215,13 +217,10 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     return;
   }
   const { verbose } = options;
-  const equipment = profile === null ? [] : [hostProfileLines(profile, verbose).join("\n")];
+  const equipment = profile === null ? [] : [hostProfileLines(profile, verbose)];
   const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
   printText(
-    withAlarms(
-      [[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"),
-      alarms,
-    ),
+    withAlarms(paragraphs([[hostText(host, states), ...equipment], ...vmList, ...containerTable([host])]), alarms),
   );
 }
 
@@ -310,7 +309,7 @@ function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions)
   if (options.json === true) printJson({ plan, evacuation: evacuation ?? null });
   else
     printText(
-      evacuation === undefined ? `${planText(plan, options.verbose)}\nnothing was changed` : enteredText(evacuation),
+      evacuation === undefined ? [planText(plan, options.verbose), "nothing was changed"] : enteredText(evacuation),
     );
   const isWell =
     evacuation === undefined
@@ -368,10 +367,7 @@ async function compare(name: string, others: readonly string[], options: GlobalO
     return found;
   });
   if (options.json === true) printJson({ host: name, others: hosts });
-  else
-    printText(
-      hosts.length === 0 ? "no other host answers" : hosts.map((one) => textOf(one, options.verbose)).join("\n"),
-    );
+  else printText(hosts.length === 0 ? "no other host answers" : hosts.map((one) => textOf(one, options.verbose)));
 }
 
 function othersOf(name: string, { hosts }: Snapshot): readonly string[] {
@@ -379,7 +375,7 @@ function othersOf(name: string, { hosts }: Snapshot): readonly string[] {
   return hosts.filter((host) => host !== meant && host.reach.kind === "up").map((host) => host.name);
 }
 
-function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibility, verbose = false): string {
+function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibility, verbose = false): Lines {
   const lines = obstacles.flatMap((obstacle) => {
     const others = obstacle.vms.length - 1;
     const message = `${obstacle.message}${others === 0 ? "" : ` (the same for ${countText(others, "more VM")})`}`;
@@ -390,7 +386,7 @@ function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibi
     });
   });
   const uncertainty = unknowns.length === 0 ? "" : `, but ${unknownsText(unknowns)}`;
-  return [`${other} can take ${movable} of ${countText(vms, "VM")}${uncertainty}`, ...lines].join("\n");
+  return [`${other} can take ${movable} of ${countText(vms, "VM")}${uncertainty}`, ...lines];
 }
 
 interface EnterOptions extends GlobalOptions {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { LabError, labDown, labStatus, labUp, listLabs } from "@trunkline/lab";
 import { realWorld } from "@trunkline/adapters";
-import { TrunklineError, commandLine, table } from "@trunkline/model";
+import { TrunklineError, commandLine, tableLines } from "@trunkline/model";
 import { interruptSignal, resolveInventory } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
@@ -10,6 +10,8 @@ import { evpnTopology, runEvpn, runTrombone, tromboneTopology } from "./demo-tro
 import type { TromboneStep } from "./demo-trombone.ts";
 import { runDemo } from "./demo.ts";
 import { runOnMachine } from "./lab-run.ts";
+import { paragraphs } from "../output/lines.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface LabCommandOptions extends GlobalOptions {
   readonly moves?: string;
@@ -39,7 +41,7 @@ async function withEvpn(
     await up(lab, evpnTopology);
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== "lab.tool-missing") throw error;
-    note(`\nthe last part, an EVPN fabric, was skipped: ${error.message}. ${error.hint}`);
+    note(["", `the last part, an EVPN fabric, was skipped: ${error.message}. ${error.hint}`]);
     return [];
   }
   return await runEvpn({ ...options, lab }, signal);
@@ -50,9 +52,10 @@ async function linux(options: GlobalOptions & { readonly lab: string }): Promise
   const steps = await runLinux(options.lab, options.json === true);
   if (options.json === true) printJson({ steps });
   else
-    printText(
-      `\nTry more commands with: trunkline lab run adm trunkline --help; remove the lab with: ${commandLine`trunkline --lab ${options.lab} lab down`}`,
-    );
+    printText([
+      "",
+      `Try more commands with: trunkline lab run adm trunkline --help; remove the lab with: ${commandLine`trunkline --lab ${options.lab} lab down`}`,
+    ]);
   process.exitCode = steps.at(-1)?.exitCode ?? exitCode.success;
 }
 
@@ -103,7 +106,7 @@ export function addLabCommands(program: Command): void {
     .action((_: unknown, command: Command) => {
       const labs = listLabs();
       if (command.optsWithGlobals<LabCommandOptions>().json === true) printJson({ labs });
-      else printText(labs.length === 0 ? "no lab is running" : labs.join("\n"));
+      else printText(labs.length === 0 ? "no lab is running" : labs);
     });
 
   lab
@@ -201,39 +204,38 @@ async function probe(vm: string, options: GlobalOptions): Promise<void> {
 
 type Status = Awaited<ReturnType<typeof labStatus>>;
 
-function statusText(status: Status): string {
-  return [
+function statusText(status: Status): Lines {
+  return paragraphs([
     `topology ${status.topology}`,
-    table(status.hosts, [
+    tableLines(status.hosts, [
       { title: "HOST", value: (row) => row.name },
       { title: "POWER", value: (row) => row.power },
       { title: "STATE", value: (row) => row.state },
       { title: "LIBVIRT", value: (row) => row.libvirtUri },
     ]),
-    table(status.switches, [
+    tableLines(status.switches, [
       { title: "SWITCH", value: (row) => row.name },
       { title: "STATE", value: (row) => row.state },
     ]),
-    table(status.clients, [
+    tableLines(status.clients, [
       { title: "CLIENT", value: (row) => row.name },
       { title: "ADDRESS", value: (row) => row.address },
     ]),
-    table(status.vms, [
+    tableLines(status.vms, [
       { title: "VM", value: (row) => row.name },
       { title: "HOST", value: (row) => row.host ?? "–" },
       { title: "STATE", value: (row) => row.state },
       { title: "ADDRESS", value: (row) => row.ip ?? "–" },
     ]),
     ...(status.snmp.length === 0 ? [] : [agentsText(status.snmp)]),
-  ].join("\n\n");
+  ]);
 }
 
 /** Lists the commands that add the lab's switches. The lab does not add them itself. */
-const agentsText = (agents: Status["snmp"]): string =>
-  [
-    "Add the switches with:",
-    ...agents.map(
-      ({ name, address, communityFile }) =>
-        commandLine`trunkline switch add ${name} --address ${address} --community-file ${communityFile}`,
-    ),
-  ].join("\n  ");
+const agentsText = (agents: Status["snmp"]): Lines => [
+  "Add the switches with:",
+  ...agents.map(
+    ({ name, address, communityFile }) =>
+      `  ${commandLine`trunkline switch add ${name} --address ${address} --community-file ${communityFile}`}`,
+  ),
+];

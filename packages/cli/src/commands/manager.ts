@@ -11,7 +11,7 @@ import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { managerListText, managerNotes, managerTestText } from "../output/manager-text.ts";
-import { note, printJson, printText } from "../output/print.ts";
+import { note, printJson, printText, writeDocumentTo } from "../output/print.ts";
 
 interface AddOptions extends ConfirmOptions {
   readonly tokenFile?: string;
@@ -155,7 +155,7 @@ async function record(name: string | undefined, options: RecordOptions): Promise
   note("the recording contains no secrets, but the names and addresses of hosts and VMs");
   if (out === undefined) {
     if (options.json === true) printJson({ recording });
-    else process.stdout.write(recording);
+    else writeDocumentTo(process.stdout, recording);
     return;
   }
   try {

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import pc from "picocolors";
 import type { Client } from "@trunkline/api";
 import { TrunklineError, commandLine, freeMemoryText, hostName, transportText } from "@trunkline/model";
 import type { MovePreview, MoveReport } from "@trunkline/model";
@@ -17,6 +16,8 @@ import { cheaperLine, checkLines, predictionLines, readyText, reportText, shortI
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 import { effectLines } from "../output/traffic-text.ts";
+import { colours } from "../output/colours.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface MigrateOptions extends GlobalOptions, MoveOptionTexts {
   readonly to?: string;
@@ -117,11 +118,11 @@ function inputOf(vm: string, options: MigrateOptions): MoveSpec {
   return { vm, ...target, ...queue, dryRun: options.dryRun === true, ...moveOptionsOf(options) };
 }
 
-function previewText(preview: MovePreview, verbose: boolean): string {
+function previewText(preview: MovePreview, verbose: boolean): Lines {
   const { vm, source, target, outcome, checks, predicted, cheaper, choice, freeMemory } = preview;
   const isRefused = outcome === "refused";
   return [
-    isRefused ? `${vm} ${pc.red("cannot migrate")} to ${target}; nothing was changed` : readyText(preview),
+    isRefused ? `${vm} ${colours.red("cannot migrate")} to ${target}; nothing was changed` : readyText(preview),
     ...(checks.length === 0 ? [] : [checkLines(checks, verbose)]),
     ...(predicted === null || (isRefused && !verbose) ? [] : predictionLines(predicted, verbose)),
     ...(predicted?.transport === undefined || isRefused ? [] : [`  transport: ${transportText(predicted.transport)}`]),
@@ -129,5 +130,5 @@ function previewText(preview: MovePreview, verbose: boolean): string {
     ...(freeMemory === undefined ? [] : [`  ${freeMemoryText(freeMemory, source)}`, `    ${freeMemory.fix}`]),
     ...(cheaper === undefined ? [] : [cheaperLine(cheaper)]),
     ...(choice === undefined ? [] : [choiceText(target, choice, verbose || isRefused)]),
-  ].join("\n");
+  ];
 }

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client, DiskMove } from "@trunkline/api";
 import { isCancellable, isDiskMoveCancellable } from "@trunkline/migration";
-import { TrunklineError, commandLine, hostName, listText, table } from "@trunkline/model";
+import { TrunklineError, commandLine, hostName, listText, tableLines } from "@trunkline/model";
 import type { WaitReason } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -128,7 +128,7 @@ async function list(options: ListOptions): Promise<void> {
     return;
   }
   printText(
-    table(
+    tableLines(
       items,
       [
         { title: "ID", value: ({ request: { id } }: AnyMove) => (options.verbose === true ? id : shortId(id)) },
@@ -206,7 +206,7 @@ function showDiskMove(move: DiskMove, options: GlobalOptions): void {
   const share = progress === null ? "" : `, ${percent(progress.copiedBytes / progress.totalBytes)} copied`;
   if (report === null)
     printText(`${request.vmName} ${request.disk} to ${request.to}: ${phaseText(state.phase)}${share}, no result yet`);
-  else printText([diskMoveReportText(report), diskMovePlanText(report)].join("\n"));
+  else printText([diskMoveReportText(report), diskMovePlanText(report)]);
   if (report?.outcome === "refused") printText(checkLines(report.checks, false));
   if ("why" in state && state.why !== null) printText(`  ${state.why}`);
   for (const { message } of waitsFor) printText(`  waiting: ${message}`);

@@ -8,6 +8,7 @@ import { printExportedPlan } from "../output/exported-plan.ts";
 import { clusterPlanText } from "../output/plan-text.ts";
 import { note, printJson, printText } from "../output/print.ts";
 import { thresholdOf } from "./threshold.ts";
+import { paragraphs } from "../output/lines.ts";
 
 interface PlanCommandOptions extends GlobalOptions {
   readonly hosts?: string;
@@ -58,7 +59,7 @@ function plan(files: readonly string[], options: PlanCommandOptions): void {
     return;
   }
   for (const text of notes) note(text);
-  printText(plans.map((each) => clusterPlanText(each, nightRatio, newHosts !== undefined)).join("\n\n"));
+  printText(paragraphs(plans.map((each) => clusterPlanText(each, nightRatio, newHosts !== undefined))));
 }
 
 function newHostsOf({ hosts, cores, memory }: PlanCommandOptions): NewHosts | undefined {

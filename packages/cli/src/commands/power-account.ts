@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import { PowerAccounts } from "@trunkline/adapters";
-import { TrunklineError, table } from "@trunkline/model";
+import { TrunklineError, tableLines } from "@trunkline/model";
 import { readPassword } from "../access/read-password.ts";
 import { stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
@@ -44,7 +44,7 @@ function list(options: GlobalOptions): void {
   if (options.json === true) printJson({ accounts });
   else
     printText(
-      table(accounts, [
+      tableLines(accounts, [
         { title: "NAME", value: (row) => row.name },
         { title: "USER", value: (row) => row.user },
       ]),

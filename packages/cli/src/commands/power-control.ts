@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import { TrunklineError, hostName, table } from "@trunkline/model";
+import { TrunklineError, hostName, tableLines } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import { readPassword } from "../access/read-password.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
@@ -67,7 +67,7 @@ async function list(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ hosts: items });
   else
     printText(
-      table(items, [
+      tableLines(items, [
         { title: "HOST", value: ({ host }) => host },
         {
           title: "POWER CONTROLS",

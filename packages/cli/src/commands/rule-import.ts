@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import { table } from "@trunkline/model";
+import { tableLines } from "@trunkline/model";
 import type { RuleComparison } from "@trunkline/importers";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -41,7 +41,7 @@ async function importRules(files: readonly string[], options: ImportOptions): Pr
     printJson({ rules: compared.map(({ name, state, text }) => ({ name, state, text })), notes });
   else {
     for (const text of notes) note(text);
-    printText(compared.length === 0 ? "the files contain no rules" : table(compared, columnsOf(dryRun)));
+    printText(compared.length === 0 ? "the files contain no rules" : tableLines(compared, columnsOf(dryRun)));
   }
   const isDone = compared.every(({ state }) => state === "new" || state === "same");
   process.exitCode = isDone ? exitCode.success : exitCode.failed;

@@ -89,7 +89,7 @@ async function list(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ rules: items });
   else {
     const warned = items.flatMap(({ rule, warnings = [] }) => warnings.map((text) => `  warn   ${rule.name}: ${text}`));
-    printText([ruleListText(items), ...warned].join("\n"));
+    printText([ruleListText(items), ...warned]);
   }
 }
 

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
 import { parse } from "yaml";
-import { messageOf, table } from "@trunkline/model";
+import { messageOf, tableLines } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
@@ -28,7 +28,7 @@ export function addSettingCommands(program: Command): void {
       if (options.json === true) printJson({ settings: shown });
       else
         printText(
-          table(shown, [
+          tableLines(shown, [
             { title: "SETTING", value: ({ path }) => path },
             { title: "VALUE", value: ({ value }) => textOf(value) },
             { title: "FROM", value: ({ from = "" }) => from },

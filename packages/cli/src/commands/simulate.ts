@@ -102,7 +102,7 @@ async function replay(folder: string, { seed, faults, policy }: Replay, options:
     if (unclear.length > 0 && scenario.config.power.automation === "automatic") note(mayServe(unclear));
     for (const violation of violations) note(`violation: ${violation}`);
     for (const text of unmet) note(`not as expected: ${text}`);
-    if (difference !== null) note(difference);
+    if (difference !== null) note(difference.split("\n"));
   }
   const isPassed = violations.length === 0 && unmet.length === 0 && difference === null;
   process.exitCode = isPassed ? exitCode.success : exitCode.failed;

@@ -5,7 +5,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { note, printJson } from "../output/print.ts";
+import { note, printJson, writeDocumentTo } from "../output/print.ts";
 import { localTime } from "../output/units.ts";
 
 interface SaveOptions extends GlobalOptions {
@@ -29,7 +29,7 @@ export function addSnapshotCommands(program: Command): void {
       const options = command.optsWithGlobals<GlobalOptions>();
       const taken = await withClient(options, { acts: false }, freshSnapshot);
       if (options.json === true) printJson(taken);
-      else process.stdout.write(stringify(taken));
+      else writeDocumentTo(process.stdout, stringify(taken));
     });
 }
 

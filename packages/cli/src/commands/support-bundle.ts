@@ -57,9 +57,10 @@ async function bundle(options: BundleOptions): Promise<void> {
     await archive(work, name, file);
     if (options.json === true) printJson({ file, parts: Object.keys(parts) });
     else
-      printText(
-        `${file}: ${Object.keys(parts).join(", ")}\nCheck the file before you send it: it contains names of hosts and VMs.`,
-      );
+      printText([
+        `${file}: ${Object.keys(parts).join(", ")}`,
+        "Check the file before you send it: it contains names of hosts and VMs.",
+      ]);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }

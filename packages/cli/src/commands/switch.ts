@@ -152,7 +152,7 @@ async function test(name: string, options: ReadOptions): Promise<void> {
   const access = isLogin(options) ? readSwitchAccess(name, options) : registryOf(options).open(name);
   const { remarks } = await ask(access);
   if (options.json === true) printJson({ switch: name, hidden: remarks });
-  else printText(remarks.length === 0 ? `${name} shows all required data` : remarkLines(remarks).join("\n"));
+  else printText(remarks.length === 0 ? `${name} shows all required data` : remarkLines(remarks));
   process.exitCode = remarks.length === 0 ? exitCode.success : exitCode.failed;
 }
 

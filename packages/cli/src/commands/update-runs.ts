@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client, InputOf } from "@trunkline/api";
-import { TrunklineError, hostName, table } from "@trunkline/model";
+import { TrunklineError, hostName, tableLines } from "@trunkline/model";
 import type { UpdatePlan, UpdateRun } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -178,7 +178,7 @@ async function list(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ runs: items });
   else
     printText(
-      table(items, [
+      tableLines(items, [
         { title: "RUN", value: ({ id }) => id },
         { title: "STATE", value: ({ state }) => state },
         { title: "BY", value: ({ requestedBy }) => requestedBy },

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { TrunklineError, vmsNamed, messageOf, table } from "@trunkline/model";
+import { TrunklineError, messageOf, tableLines, vmsNamed } from "@trunkline/model";
 import type { KeptDefinitionEntry } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -35,7 +35,7 @@ async function list(options: GlobalOptions): Promise<void> {
     printText("no definitions are saved yet; a running controller saves them (trunkline serve)");
   else
     printText(
-      table(items, [
+      tableLines(items, [
         { title: "VM", value: ({ name }) => name },
         { title: "HOST", value: ({ host }) => host },
         { title: "READ", value: ({ readAt }) => localTime(readAt) },

@@ -8,6 +8,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 import { whenAwake } from "../follow/when-awake.ts";
+import type { Lines } from "../output/lines.ts";
 
 interface StartOptions extends GlobalOptions {
   readonly on?: string;
@@ -65,7 +66,7 @@ async function start(wanted: string, { on, dryRun, ...options }: StartOptions): 
         { signal: requestTimeout("long") },
       );
       if (options.json === true) printJson({ plan });
-      else printText([planText(plan), ...warningLines(plan)].join("\n"));
+      else printText([planText(plan), ...warningLines(plan)]);
       return;
     }
     const body = { action: "start", ...host } as const;
@@ -114,7 +115,7 @@ async function findId(opened: Access, wanted: string): Promise<VmId | undefined>
 
 function printResult(result: VmPowerResult, options: GlobalOptions): void {
   if (options.json === true) printJson({ result });
-  else printText([resultText(result), ...warningLines(result)].join("\n"));
+  else printText([resultText(result), ...warningLines(result)]);
 }
 
 const warningLines = ({ warnings = [] }: Pick<StartPlan, "warnings">): readonly string[] =>
@@ -139,10 +140,10 @@ function resultText({ name, host, action, power, why }: VmPowerResult): string {
   }
 }
 
-function planText({ name, host, definitionFrom, why, others }: StartPlan): string {
+function planText({ name, host, definitionFrom, why, others }: StartPlan): Lines {
   const along = definitionFrom === null ? "" : `; its definition would be moved from ${definitionFrom}`;
   return [
     `${name} would start on ${host}: ${why}${along}`,
     ...others.map((other) => `  not on ${other.host}: ${other.why}`),
-  ].join("\n");
+  ];
 }

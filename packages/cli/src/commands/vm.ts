@@ -26,6 +26,7 @@ import { addVmPowerCommands } from "./vm-power.ts";
 import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
 import { titledVerdict } from "../output/verdict-text.ts";
 import { peersText } from "../output/traffic-text.ts";
+import { paragraphs } from "../output/lines.ts";
 
 export function addVmCommands(program: Command): void {
   const vm = program.command("vm").description("virtual machines: list, migrate, start, stop");
@@ -140,7 +141,7 @@ async function list(options: GlobalOptions): Promise<void> {
   }
   printText(
     withAlarms(
-      [vmListText(withoutMigrationCopies(vms), takenAt, options), ...containerTable(hosts)].join("\n\n"),
+      paragraphs([vmListText(withoutMigrationCopies(vms), takenAt, options), ...containerTable(hosts)]),
       alarms,
     ),
   );
@@ -177,8 +178,8 @@ async function show(wanted: string, options: GlobalOptions): Promise<void> {
   const texts = found.map((vm, at) =>
     vmText(vm, at === 0 ? facts : { details: null, placement: null }, options.verbose),
   );
-  const parts = [...texts, slowdowns?.map(titledVerdict).join("\n"), traffic && peersText(traffic, options.verbose)];
-  printText(withAlarms(parts.filter(Boolean).join("\n\n"), alarms));
+  const parts = [...texts, slowdowns?.map(titledVerdict), traffic && peersText(traffic, options.verbose)];
+  printText(withAlarms(paragraphs(parts.map((part) => part ?? [])), alarms));
 }
 
 /** Only a running controller has the two readings that CPU figures need. */

@@ -19,7 +19,7 @@ export async function printStories(names: readonly string[], { json }: ServeOpti
     for (const { story, lines } of told) {
       await stage.tidyUp();
       await story.play(stage, (line) => void lines.push(line));
-      if (json !== true) printText([story.title, ...lines.map((line) => `  ${line}`), ""].join("\n"));
+      if (json !== true) printText([story.title, ...lines.map((line) => `  ${line}`), ""]);
     }
   });
   if (json === true) printJson({ stories: told.map(({ story: { name, title }, lines }) => ({ name, title, lines })) });

@@ -5,6 +5,7 @@ import type { FabricReport } from "@trunkline/report";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { readInputs } from "./report-inputs.ts";
+import type { Lines } from "../output/lines.ts";
 
 export interface ReportOptions extends GlobalOptions {
   readonly out?: string;
@@ -40,7 +41,7 @@ function demandReplaceable(path: string): void {
   });
 }
 
-function summaryText(report: FabricReport, headline: string): string {
+function summaryText(report: FabricReport, headline: string): Lines {
   const { problems, trombones, unchecked } = report;
   const serious = problems.filter(({ severity }) => severity !== "info");
   return [
@@ -60,5 +61,5 @@ function summaryText(report: FabricReport, headline: string): string {
           `trombone: ${isWithinSite ? crossing?.from : site} reaches the gateway of ${counted(vlans.length, "VLAN")} ${isWithinSite ? `on ${routers.join(", ")}` : `in ${routerSite}`}${doubt === undefined ? "" : " (not certain)"}`,
       ),
     ...unchecked.map(({ what }) => `not checked: ${what}`),
-  ].join("\n");
+  ];
 }

@@ -102,7 +102,7 @@ function repairsOf(fabric: Fabric, moves: readonly PlannedMove[]) {
 
 function showPlan(lines: readonly string[], left: readonly string[], withheld: readonly string[]): void {
   const show = (title: string, list: readonly string[]): void => {
-    if (list.length > 0) printText([title, ...list.map((line) => `  ${line}`)].join("\n"));
+    if (list.length > 0) printText([title, ...list.map((line) => `  ${line}`)]);
   };
   show("changes that Trunkline can apply:", lines);
   show("commands that you must enter on the devices:", left);

@@ -3,7 +3,7 @@ import type { Fabric } from "@trunkline/fabric";
 import { importConfigs, openTrunksCsv } from "@trunkline/importers";
 import type { ConfigImport, OpenTrunk } from "@trunkline/importers";
 import { countText, TrunklineError } from "@trunkline/model";
-import { note } from "../output/print.ts";
+import { note, writeDocumentTo } from "../output/print.ts";
 import { readSavedFiles } from "./config-files.ts";
 
 export function importConfigFiles(paths: readonly string[]): ConfigImport {
@@ -30,5 +30,5 @@ export function printOpenTrunks(trunks: readonly OpenTrunk[], fabric: Fabric, is
   note(
     `${countText(open.length, "trunk")} without a known cable: save the output of "show lldp neighbors detail" beside the configurations, or fill in this CSV and save it there`,
   );
-  (isOutputFree ? process.stdout : process.stderr).write(openTrunksCsv(open));
+  writeDocumentTo(isOutputFree ? process.stdout : process.stderr, openTrunksCsv(open));
 }

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { BalancePlan } from "@trunkline/model";
 import { balanceText } from "./balance-text.ts";
+import { terminalText } from "./lines.ts";
 
 const pressure = (cpuRatio: number, score: number) => ({ cpuRatio, memoryRatio: 0.25, uplinkRatio: null, score });
 const [ada, grace] = [hostName("ada"), hostName("grace")];
@@ -40,7 +41,7 @@ const plan: BalancePlan = {
 };
 
 it("the text of a balance plan contains the score with its parts, the hosts, each migration with its reason, and skipped hosts", () => {
-  expect(balanceText(plan, true).split("\n")).toEqual([
+  expect(terminalText(balanceText(plan, true)).split("\n")).toEqual([
     "1 migration recommended at threshold 3; balance score 76.8, afterwards 96.1",
     "  web-01 from ada to grace: gains 96.8 points (level 2), costs 0.4, takes 9.1 s",
     "      124 % of the threads of ada are asked for",
@@ -59,5 +60,5 @@ it("the text of a balance plan contains the score with its parts, the hosts, eac
 });
 
 it("a cluster without hosts has no score", () => {
-  expect(balanceText({ ...plan, hosts: [], moves: [] })).toBe("there are no hosts to balance");
+  expect(terminalText(balanceText({ ...plan, hosts: [], moves: [] }))).toBe("there are no hosts to balance");
 });

@@ -1,8 +1,9 @@
-import { commandLine, countText, effectText, table } from "@trunkline/model";
+import { commandLine, countText, effectText, tableLines } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
 import { percent, roughly } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
-export function balanceText(plan: BalancePlan, verbose = false): string {
+export function balanceText(plan: BalancePlan, verbose = false): Lines {
   const { score, terms, network, hosts, moves, held, leftAlone = [], threshold, movesByThreshold } = plan;
   if (hosts.length === 0) return "there are no hosts to balance";
   const hasMoves = moves.length > 0;
@@ -24,8 +25,8 @@ export function balanceText(plan: BalancePlan, verbose = false): string {
     ...leftAlone.map(({ vms, why }) => `  left     ${countText(vms, "VM")} in place: ${why}`),
     ...(verbose ? details : []),
     "",
-    table(hosts, hasMoves ? hostColumns : hostColumns.filter(({ title }) => title !== "AFTER")),
-  ].join("\n");
+    tableLines(hosts, hasMoves ? hostColumns : hostColumns.filter(({ title }) => title !== "AFTER")),
+  ];
 }
 
 export function movesText({ moves }: BalancePlan): readonly string[] {
@@ -48,28 +49,28 @@ export function outcomesText({ rules }: BalancePlan): readonly string[] {
     .flatMap(({ name, state, why }) => [`  ${state.padEnd(8)} rule ${name}`, ...why.map((text) => `      ${text}`)]);
 }
 
-export function targetsText({ name, host, here, why, targets }: VmTargets): string {
+export function targetsText({ name, host, here, why, targets }: VmTargets): Lines {
   return [
     `${name} runs on ${host}: score ${points(here.score)}, CPU ${percent(here.cpuRatio)}, memory ${percent(here.memoryRatio)}`,
     ...why.map((sentence) => `  ${sentence}`),
     "",
-    table(targets, targetColumns),
-  ].join("\n");
+    tableLines(targets, targetColumns),
+  ];
 }
 
 export function firstPlaceText(
   { best, hosts, closed }: FirstPlace,
   observed: readonly Pick<HostObservation, "name" | "uri">[],
-): string {
+): Lines {
   const uri = observed.find(({ name }) => name === best)?.uri;
   const lines = closed.map(({ host, why }) => `  not on ${host}: ${why}`);
-  if (best === null) return ["no host can take the VM", ...lines].join("\n");
+  if (best === null) return ["no host can take the VM", ...lines];
   return [
     `best host: ${best}; start the VM with: ${commandLine`virsh -c ${uri ?? "URI"} start`} …`,
     "",
-    table(hosts, placeColumns),
+    tableLines(hosts, placeColumns),
     ...lines,
-  ].join("\n");
+  ];
 }
 
 const placeColumns = [

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { batchId, hostName, moveId, vmId } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep } from "@trunkline/model";
 import { batchPlanText, batchText } from "./batch-text.ts";
+import { terminalText } from "./lines.ts";
 
 const id = vmId("6f1d9d1e-1111-4222-8333-000000000001");
 const predicted = { totalMs: 2_000, downtimeMs: 100, bytes: 1, rounds: 1, converges: true, basis: "made up" };
@@ -21,7 +22,7 @@ it("the text of a batch plan lists blocked VMs first, and then the waves with th
     network: [],
     unknowns: [{ topic: "network", rules: ["vlan-heard"], vms: ["vm1", "vm2"] }],
   };
-  expect(stripVTControlCharacters(batchPlanText(plan)).split("\n")).toEqual([
+  expect(stripVTControlCharacters(terminalText(batchPlanText(plan))).split("\n")).toEqual([
     "2 migrations, about 4 s, 1 VM blocked",
     "  BLOCKED  vm9: it does not run",
     "  wave 1",
@@ -31,7 +32,7 @@ it("the text of a batch plan lists blocked VMs first, and then the waves with th
     "  stays    vm3: it runs on h2 already",
     "  unknown  it is unknown whether the network reaches vm1, vm2 on the target (vlan-heard)",
   ]);
-  expect(batchPlanText(plan, true)).toContain("after vm1 (asked for)");
+  expect(terminalText(batchPlanText(plan, true))).toContain("after vm1 (asked for)");
 });
 
 it("the text of a batch contains each step with its migration and reason, and the progress", () => {
@@ -65,7 +66,7 @@ it("the text of a batch contains each step with its migration and reason, and th
       step({ step: 2, name: "vm3", state: "moved", target: hostName("h1"), why: "it runs on h1 already" }),
     ],
   };
-  expect(batchText(batch).split("\n")).toEqual([
+  expect(terminalText(batchText(batch)).split("\n")).toEqual([
     "batch b1 failed: some VMs were not migrated, for the reasons below",
     "  not started, because vm1 was not moved (it broke)",
     "  failed    vm1 from h1 to h2 (migration m1): it broke",

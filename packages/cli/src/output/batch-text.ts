@@ -1,19 +1,21 @@
-import pc from "picocolors";
 import { countText } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, CheckResult, PlannedStep } from "@trunkline/model";
 import { checkLines, findingLines, shortId, unknownLines, withoutFix } from "./text.ts";
 import { roughly } from "./units.ts";
 import { busiestLinkLines } from "./traffic-text.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
+import { linesOf } from "./lines.ts";
 
 /** Lists blockers right after the result, because they need action. */
-export function batchPlanText(plan: BatchPlan, verbose = false): string {
+export function batchPlanText(plan: BatchPlan, verbose = false): Lines {
   const { blocked, steps, waves, stays, predictedMs } = plan;
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
   const lines = [`${countText(steps.length, "migration")}, about ${roughly(predictedMs)}${stopped}`];
   for (const { name, why, candidates } of blocked)
     lines.push(
-      `  ${pc.red("BLOCKED")}  ${name}: ${why}`,
-      ...candidates.flatMap(({ checks }) => (checks.length === 0 ? [] : [indented(checkLines(checks, true))])),
+      `  ${colours.red("BLOCKED")}  ${name}: ${why}`,
+      ...candidates.flatMap(({ checks }) => (checks.length === 0 ? [] : indented(checkLines(checks, true)))),
     );
   for (const [at, wave] of waves.entries()) {
     lines.push(`  wave ${at + 1}`);
@@ -23,7 +25,7 @@ export function batchPlanText(plan: BatchPlan, verbose = false): string {
     }
   }
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`);
-  return [...lines, ...planSummaryLines(plan, verbose)].join("\n");
+  return [...lines, ...planSummaryLines(plan, verbose)];
 }
 
 export const planSummaryLines = (
@@ -59,7 +61,7 @@ function stepText(step: PlannedStep, steps: readonly PlannedStep[]): string {
   return `${name} from ${source} to ${target}${start}, takes ${roughly(predicted.totalMs)}${waits}`;
 }
 
-export function batchText(batch: Batch, verbose = false): string {
+export function batchText(batch: Batch, verbose = false): Lines {
   const { id, state } = batch;
   const headline = {
     running: `batch ${id} is running`,
@@ -67,7 +69,7 @@ export function batchText(batch: Batch, verbose = false): string {
     failed: `batch ${id} failed: some VMs were not migrated, for the reasons below`,
     cancelled: `batch ${id} was cancelled`,
   }[state];
-  return [headline, ...batchLines(batch, verbose)].join("\n");
+  return [headline, ...batchLines(batch, verbose)];
 }
 
 export const batchLines = (batch: Batch, verbose = false): readonly string[] => [
@@ -99,4 +101,4 @@ export function countsText({ steps }: Batch): string {
   return [`${count("moved")} of ${steps.length} migrated`, ...others].join(", ");
 }
 
-const indented = (text: string): string => text.replaceAll(/^/gm, "    ");
+const indented = (text: Lines): readonly string[] => linesOf(text).map((line) => `    ${line}`);

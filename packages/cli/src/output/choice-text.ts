@@ -1,10 +1,11 @@
 import { countText } from "@trunkline/model";
 import type { HostName, OtherTarget, TargetChoice } from "@trunkline/model";
+import type { Lines } from "./lines.ts";
 
 const shownRefusals = 2;
 
 /** Names hosts that cannot take the VM even in short output, because the reason may be a fault that nobody knows of. */
-export function choiceText(target: HostName, { why, others }: TargetChoice, showsAll: boolean): string {
+export function choiceText(target: HostName, { why, others }: TargetChoice, showsAll: boolean): Lines {
   const refusing = others.filter(({ canTake }) => canTake === false);
   const shown = showsAll ? others : refusing.slice(0, shownRefusals);
   const hidden = refusing.length - shown.length;
@@ -12,7 +13,7 @@ export function choiceText(target: HostName, { why, others }: TargetChoice, show
     `  ${target} was chosen: ${why}`,
     ...shown.map(otherText),
     ...(hidden > 0 ? [`  --verbose shows ${countText(hidden, "more host")} that cannot take the VM`] : []),
-  ].join("\n");
+  ];
 }
 
 function otherText({ host, canTake, why }: OtherTarget): string {

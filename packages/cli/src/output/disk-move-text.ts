@@ -1,21 +1,22 @@
-import pc from "picocolors";
 import type { DiskMovePreview, DiskMoveReport } from "@trunkline/model";
 import { duration, factLines, rate, size } from "./units.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
 
 type Report = DiskMoveReport | DiskMovePreview;
 
 /** The first line of a dry run. */
 export function diskMoveVerdict({ vm, disk, to, outcome }: DiskMovePreview): string {
-  const can = outcome === "ready" ? "can" : pc.red("cannot");
+  const can = outcome === "ready" ? "can" : colours.red("cannot");
   return `${vm} ${disk} ${can} move to ${to.pool ?? to.path}; nothing was changed`;
 }
 
-export function diskMovePlanText({ from, to, predicted, room, links }: Report): string {
+export function diskMovePlanText({ from, to, predicted, room, links }: Report): Lines {
   const images = [
     ["From", from.path],
     ["To", to.path],
   ] as const;
-  if (predicted === null) return factLines(images).join("\n");
+  if (predicted === null) return factLines(images);
   const { bytes, totalMs, range, limitedBy, pauseMs } = predicted;
   const format = from.format === to.format ? to.format : `${from.format} to ${to.format}`;
   return factLines([
@@ -34,20 +35,20 @@ export function diskMovePlanText({ from, to, predicted, room, links }: Report): 
       return ["Link", `${start} to ${end}: ${rate(bps)}${capacity}`] as const;
     }),
     ["Old image", oldImageText],
-  ]).join("\n");
+  ]);
 }
 
 const oldImageText = "stays until you delete it: trunkline disk leftovers";
 
-export function diskMoveReportText(report: DiskMoveReport): string {
+export function diskMoveReportText(report: DiskMoveReport): Lines {
   const { vm, disk, from, to, uses, outcome, failure, measured, predicted } = report;
-  const name = pc.bold(`${vm} ${disk}`);
+  const name = colours.bold(`${vm} ${disk}`);
   const where = uses === null ? "it is unknown which image the VM uses" : `the VM uses ${uses}`;
   const headlines = {
-    completed: `${name} ${pc.green("moved")} from ${from.path} to ${to.path}`,
-    failed: `the move of ${name} ${pc.red("failed")}; ${where}`,
+    completed: `${name} ${colours.green("moved")} from ${from.path} to ${to.path}`,
+    failed: `the move of ${name} ${colours.red("failed")}; ${where}`,
     cancelled: `the move of ${name} was cancelled; ${where}`,
-    refused: `${name} was ${pc.yellow("not moved")}: nothing was changed, ${where}`,
+    refused: `${name} was ${colours.yellow("not moved")}: nothing was changed, ${where}`,
   };
   const expected = predicted === null ? "" : ` (predicted ${duration(predicted.totalMs)})`;
   const figures = factLines([
@@ -59,5 +60,5 @@ export function diskMoveReportText(report: DiskMoveReport): string {
     headlines[outcome],
     ...(failure === null ? [] : [`  ${failure.message}`]),
     ...(outcome === "completed" ? figures : []),
-  ].join("\n");
+  ];
 }

@@ -1,4 +1,3 @@
-import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
 import { commandLine, countText } from "@trunkline/model";
 import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, Snapshot } from "@trunkline/model";
@@ -6,20 +5,22 @@ import { hasCurrentData } from "@trunkline/scheduler";
 import { batchLines, batchText, planSummaryLines, vmStateText } from "./batch-text.ts";
 import { progressText } from "./progress-bar.ts";
 import { roughly, size } from "./units.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
 
 /** Lists blockers right after the result, because they need action. */
-export function planText(plan: EvacuationPlan, verbose = false): string {
+export function planText(plan: EvacuationPlan, verbose = false): Lines {
   const { host, blocked, waves, stays, predictedMs } = plan;
   const count = waves.flat().length;
   const migrations = count === 0 ? "no migrations" : `${countText(count, "migration")}, about ${roughly(predictedMs)}`;
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
   const lines = [`evacuation of ${host}: ${migrations}${stopped}`];
-  for (const vm of blocked) lines.push(`  ${pc.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
+  for (const vm of blocked) lines.push(`  ${colours.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
   for (const [at, wave] of waves.entries())
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
   if (count > 0) lines.push("  the targets are chosen for the present load, and may still change");
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
-  return [...lines, ...planSummaryLines(plan, verbose)].join("\n");
+  return [...lines, ...planSummaryLines(plan, verbose)];
 }
 
 const moveText = (move: PlannedMove): string =>
@@ -39,7 +40,7 @@ function kindText({ isOff, copiedDiskBytes, diskMoves = [], shutsDown }: Planned
 const emptyHostText = (host: string): string => `${host} is in maintenance mode: no VM runs on it`;
 
 /** Other tools can start VMs on a host after its evacuation has ended. */
-function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): string {
+function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): Lines {
   if (!hosts.some((one) => one.name === host && hasCurrentData(one)))
     return `${host} is in maintenance mode; it is unknown if VMs run on it, because there is no current data of the host`;
   const active = vms.filter((vm) => vm.host === host && vm.power !== "shutoff").map(({ name }) => name);
@@ -47,10 +48,10 @@ function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): 
   return [
     `${host} is in maintenance mode, but has ${countText(active.length, "active VM")}: ${active.join(", ")}`,
     `  migrate or shut down each VM before you turn ${host} off`,
-  ].join("\n");
+  ];
 }
 
-function evacuationText({ host, state, vms, containers = [] }: Evacuation, snapshot?: Snapshot): string {
+function evacuationText({ host, state, vms, containers = [] }: Evacuation, snapshot?: Snapshot): Lines {
   const headline = {
     done: snapshot === undefined ? emptyHostText(host) : evacuatedHostText(host, snapshot),
     running: `${host} is being evacuated`,
@@ -73,36 +74,36 @@ function evacuationText({ host, state, vms, containers = [] }: Evacuation, snaps
         ]
       : [];
   const cutOff = vms.filter(({ reached }) => reached === false).map(({ name }) => name);
-  const first = cutOff.length === 0 ? [] : [`${pc.red("unreachable")} on their new host: ${cutOff.join(", ")}`];
+  const first = cutOff.length === 0 ? [] : [`${colours.red("unreachable")} on their new host: ${cutOff.join(", ")}`];
   const left = containers.map(
     (name) => `  stays     ${name}: this container still runs on ${host}; move it with Proxmox VE`,
   );
-  return [...first, headline, ...lines, ...left, ...next].join("\n");
+  return [...first, headline, ...lines, ...left, ...next];
 }
 
 /** The result of `maintenance enter`, with the command that ends it. */
-export function enteredText(evacuation: Evacuation): string {
+export function enteredText(evacuation: Evacuation): Lines {
   const { host, state, vms } = evacuation;
   const option = { "--return": vms.some((vm) => vm.state === "moved") };
   const next =
     state === "done"
       ? [`  end maintenance with: ${commandLine`trunkline host maintenance exit ${host} ${option}`}`]
       : [];
-  return [evacuationText(evacuation), ...next].join("\n");
+  return [evacuationText(evacuation), ...next];
 }
 
 type Status = AnswerOf<"maintenance.show">;
 
-export const exitedText = (status: Pick<Status, "host" | "away" | "returning">): string =>
-  [`${status.host} accepts VMs again`, ...awayLines(status)].join("\n");
+export const exitedText = (status: Pick<Status, "host" | "away" | "returning">): Lines => [
+  `${status.host} accepts VMs again`,
+  ...awayLines(status),
+];
 
 /** The ID of the batch appears only if the user may need it. */
-export function returnedText(host: string, batch: Batch | null, verbose = false): string {
+export function returnedText(host: string, batch: Batch | null, verbose = false): Lines {
   const first = `${host} accepts VMs again`;
-  if (batch === null) return `${first}\nno VM has to return`;
-  return [first, ...(batch.state === "completed" && !verbose ? batchLines(batch) : [batchText(batch, verbose)])].join(
-    "\n",
-  );
+  if (batch === null) return [first, "no VM has to return"];
+  return [first, ...(batch.state === "completed" && !verbose ? batchLines(batch) : [batchText(batch, verbose)])];
 }
 
 function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "returning">): readonly string[] {
@@ -117,11 +118,11 @@ function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "re
 export function maintenanceText(
   { host, evacuation, progress, away, returning }: Status,
   snapshot: Snapshot | undefined,
-): string {
+): Lines {
   const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation, snapshot)];
   if (evacuation === null && returning?.state === "running") lines.push(`${host} is getting its VMs back`);
   if (progress !== null)
     lines.push(`  copied ${progressText({ ratio: progress.ratio, remainingMs: progress.remainingMs ?? undefined })}`);
   if (evacuation === null) lines.push(...awayLines({ host, away, returning }));
-  return lines.join("\n");
+  return lines;
 }

@@ -2,6 +2,7 @@ import { flowPath, indexFabric, parseFabricDocument, placementOf } from "@trunkl
 import { expect, it } from "vitest";
 import { findingsOf } from "../fabric/findings-of.ts";
 import { findingLines, moveFindingLines, pathView } from "./fabric-text.ts";
+import { terminalText } from "./lines.ts";
 
 const fabric = parseFabricDocument(
   `
@@ -50,7 +51,7 @@ endpoints:
     ),
     [],
   );
-  const text = findingLines(found);
+  const text = terminalText(findingLines(found));
   expect(found.filter(({ fix }) => fix?.includes("allowed vlan add 10") === true).length).toBeGreaterThan(1);
   expect(text.split("allowed vlan add 10")).toHaveLength(2);
   const first = found.find(({ fix }) => fix?.includes("allowed vlan add 10") === true);
@@ -60,7 +61,9 @@ endpoints:
 it("the findings of a move come first, and the findings of the current network follow under a heading", () => {
   const findings = findingsOf(fabric, [{ endpoint: "vm1", target: "h2" }]);
   expect(findings.map(({ rule, isAboutMove }) => [rule, isAboutMove])).toContainEqual(["single-point", false]);
-  const [caused, others] = moveFindingLines(findings).split("problems that also exist without the migration:");
+  const [caused, others] = terminalText(moveFindingLines(findings)).split(
+    "problems that also exist without the migration:",
+  );
   expect(caused).toContain("move-network");
   expect(caused).not.toContain("single-point");
   expect(others).toContain("single-point");

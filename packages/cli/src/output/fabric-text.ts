@@ -1,4 +1,3 @@
-import pc from "picocolors";
 import { hopLines } from "@trunkline/fabric";
 import type {
   FailureEffect,
@@ -9,33 +8,33 @@ import type {
   Path,
   Waypoint,
 } from "@trunkline/fabric";
-import { table } from "@trunkline/model";
+import { tableLines } from "@trunkline/model";
 import type { ShownFinding } from "../fabric/findings-of.ts";
 import { duration, percent, rate } from "./units.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
 
 const marks: Readonly<Record<FindingSeverity, string>> = {
-  block: pc.red("BLOCK"),
-  warn: pc.yellow("warn "),
-  info: pc.cyan("info "),
+  block: colours.red("BLOCK"),
+  warn: colours.yellow("warn "),
+  info: colours.cyan("info "),
 };
 
-export function findingLines(findings: readonly ShownFinding[]): string {
-  return findings
-    .flatMap((finding, at) => [
-      `${marks[finding.severity]}  ${finding.rule.padEnd(20)} ${finding.message}${finding.certainty === "unknown" ? " (not certain)" : ""}`,
-      ...(finding.figures ?? []).map((figure) => `       ${figureText(figure)}`),
-      ...fixLines(finding, findings.slice(0, at)),
-    ])
-    .join("\n");
+export function findingLines(findings: readonly ShownFinding[]): Lines {
+  return findings.flatMap((finding, at) => [
+    `${marks[finding.severity]}  ${finding.rule.padEnd(20)} ${finding.message}${finding.certainty === "unknown" ? " (not certain)" : ""}`,
+    ...(finding.figures ?? []).map((figure) => `       ${figureText(figure)}`),
+    ...fixLines(finding, findings.slice(0, at)),
+  ]);
 }
 
-export function moveFindingLines(findings: readonly ShownFinding[]): string {
+export function moveFindingLines(findings: readonly ShownFinding[]): Lines {
   const caused = findings.filter(({ isAboutMove }) => isAboutMove === true);
   const others = findings.filter(({ isAboutMove }) => isAboutMove !== true);
   return [
     caused.length === 0 ? "the migration causes no problems in the known part of the fabric" : findingLines(caused),
     ...(others.length === 0 ? [] : ["", "problems that also exist without the migration:", findingLines(others)]),
-  ].join("\n");
+  ];
 }
 
 /** Omits settings that the fix of an earlier finding contains, so that they are not entered twice. */
@@ -46,14 +45,12 @@ function fixLines({ fix, changes }: ShownFinding, earlier: readonly ShownFinding
   return lines.map((line, at) => `       ${at === 0 ? "fix: " : "     "}${line}`);
 }
 
-export function effectLines(failed: string, effects: readonly FailureEffect[]): string {
+export function effectLines(failed: string, effects: readonly FailureEffect[]): Lines {
   if (effects.length === 0) return `nothing would fail without ${failed}, as far as the fabric is known`;
-  return effects
-    .map(
-      ({ severity, certainty, kind, message }) =>
-        `${marks[severity]}  ${kind.padEnd(16)} ${message}${certainty === "unknown" ? " (not certain)" : ""}`,
-    )
-    .join("\n");
+  return effects.map(
+    ({ severity, certainty, kind, message }) =>
+      `${marks[severity]}  ${kind.padEnd(16)} ${message}${certainty === "unknown" ? " (not certain)" : ""}`,
+  );
 }
 
 function figureText({ name, before, after, unit }: FindingFigure): string {
@@ -128,7 +125,7 @@ function latencyMs(forward: Path, reverse: Path): number | null {
   return (forward.latencyUs.value + reverse.latencyUs.value) / 1000;
 }
 
-export function pathText(path: FlowPath): string {
+export function pathText(path: FlowPath): Lines {
   const view = pathView(path);
   const links = Object.entries(view.crossings);
   return [
@@ -140,7 +137,7 @@ export function pathText(path: FlowPath): string {
       ? []
       : [
           "",
-          table(links, [
+          tableLines(links, [
             { title: "LINK", value: ([link]) => link },
             { title: "OUTBOUND", value: ([, { forward }]) => String(Number(forward.toFixed(3))), isNumber: true },
             { title: "INBOUND", value: ([, { reverse }]) => String(Number(reverse.toFixed(3))), isNumber: true },
@@ -150,15 +147,15 @@ export function pathText(path: FlowPath): string {
     `site crossings: ${path.siteCrossings.forward} outbound, ${path.siteCrossings.reverse} inbound` +
       (path.isAsymmetric === "yes" ? "; the two directions take different paths" : ""),
     `round trip over the links: ${view.latencyMs === null ? "unknown" : `${view.latencyMs.toFixed(2)} ms`}`,
-  ].join("\n");
+  ];
 }
 
-export function sprawlText({ ports, removable, instancesBefore, instancesAfter }: SprawlReport): string {
+export function sprawlText({ ports, removable, instancesBefore, instancesAfter }: SprawlReport): Lines {
   if (ports.length === 0) return "no trunk has a list of allowed VLANs";
   const proven = ports.reduce((sum, port) => sum + (port.certainty === "yes" ? port.removable : 0), 0);
   const trees = instancesBefore === 0 ? "" : `; spanning-tree instances ${instancesBefore} -> ${instancesAfter}`;
   return [
-    table(ports, [
+    tableLines(ports, [
       { title: "TRUNK", value: ({ end }) => `${end.device}/${end.port}` },
       { title: "ALLOWED", value: ({ allowed }) => String(allowed), isNumber: true },
       { title: "IN USE", value: ({ inUse }) => String(inUse.length), isNumber: true },
@@ -172,5 +169,5 @@ export function sprawlText({ ports, removable, instancesBefore, instancesAfter }
       : [
           `not certain: ${removable - proven}; a silent machine, a VM that is off or an undescribed device may need them`,
         ]),
-  ].join("\n");
+  ];
 }

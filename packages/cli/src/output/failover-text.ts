@@ -1,4 +1,4 @@
-import { commandLine, countText, failoverVerdicts, listText, table } from "@trunkline/model";
+import { commandLine, countText, failoverVerdicts, listText, tableLines } from "@trunkline/model";
 import type {
   Column,
   FailoverPlan,
@@ -11,6 +11,7 @@ import type {
 import { fenceAfterMs } from "@trunkline/scheduler";
 import { verdictLine } from "./verdict-text.ts";
 import { duration, memory } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
 const columns: readonly Column<PlannedRestart>[] = [
   { title: "VM", value: ({ name }) => name },
@@ -22,19 +23,19 @@ const columns: readonly Column<PlannedRestart>[] = [
 export function failoverText(
   { host, restarts, lost, protection, confirmation, verdict }: FailoverPlan,
   verbose = false,
-): string {
+): Lines {
   const summary =
     verdict?.summary ?? `${restarts.length} of ${countText(restarts.length + lost.length, "VM")} have a new host`;
   const head = `if ${host} fails: ${verdict?.state === "not-checked" ? "not checked: " : ""}${summary}`;
   if (restarts.length + lost.length === 0) return head;
   return [
     head,
-    ...(restarts.length === 0 ? [] : ["restart order:", table(restarts, columns)]),
+    ...(restarts.length === 0 ? [] : ["restart order:", tableLines(restarts, columns)]),
     ...warningsOf(restarts, verbose).map((text) => `  warn   ${text}`),
     ...lost.map(({ name, why }) => `  block  ${name}: ${why}`),
     ...(typeof confirmation === "string" && protection?.by !== "person" ? [`  warn   ${confirmation}`] : []),
     ...(protection === undefined ? [] : [protectionText(protection), ...leaseLines(protection)]),
-  ].join("\n");
+  ];
 }
 
 function warningsOf(restarts: readonly PlannedRestart[], verbose: boolean): readonly string[] {
@@ -59,8 +60,8 @@ const leaseLines = ({ host, why, leaseProblem, warnings = [] }: HostProtection):
     (text) => `  warn   ${host}: ${text}`,
   );
 
-export const restartsText = (vms: readonly VmRestart[]): string =>
-  table(vms, [
+export const restartsText = (vms: readonly VmRestart[]): Lines =>
+  tableLines(vms, [
     { title: "VM", value: ({ name }) => name },
     { title: "FROM", value: ({ from }) => from },
     { title: "STATE", value: ({ phase }) => phase },
@@ -68,7 +69,7 @@ export const restartsText = (vms: readonly VmRestart[]): string =>
     { title: "WHY", value: ({ why }) => why ?? "" },
   ]);
 
-export function failoverStatusText(status: FailoverStatus, plans: readonly FailoverPlan[], now: string): string {
+export function failoverStatusText(status: FailoverStatus, plans: readonly FailoverPlan[], now: string): Lines {
   const { automation, hosts, vms, protection = [] } = status;
   const head = `failover is ${automation}; ${hosts.length === 0 ? "no host is failing" : countText(hosts.length, "host is failing", "hosts are failing")}`;
   const proofOf = (name: string) => protection.find(({ host }) => host === name)?.by;
@@ -76,14 +77,14 @@ export function failoverStatusText(status: FailoverStatus, plans: readonly Failo
   return [
     head,
     ...failoverVerdicts(status).map((one) => verdictLine(one.subject, one)),
-    ...(hosts.length === 0 ? [] : [table(hosts, hostColumns(now))]),
+    ...(hosts.length === 0 ? [] : [tableLines(hosts, hostColumns(now))]),
     ...next,
     ...(vms.length === 0 ? [] : ["", restartsText(vms)]),
     ...(hosts.length > 0 || protection.length === 0
       ? []
-      : [table(protection, protectionColumns), ...protection.flatMap(leaseLines)]),
+      : [tableLines(protection, protectionColumns), ...protection.flatMap(leaseLines)]),
     ...plans.flatMap((plan) => ["", failoverText(plan)]),
-  ].join("\n");
+  ];
 }
 
 const proofs = { power: "its power control", lease: "its lease", person: "a person" } as const;

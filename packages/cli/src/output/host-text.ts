@@ -5,13 +5,14 @@ import {
   memoryAssignedRatio,
   memoryLeftMiB,
   memoryUsedRatio,
-  table,
+  tableLines,
   versionText,
 } from "@trunkline/model";
 import type { HostObservation, Snapshot, StandbyPhase } from "@trunkline/model";
 import { whyHeld } from "@trunkline/scheduler";
 import { standbyPhaseText } from "./power-text.ts";
 import { ago, factLines, localTime, memory, percent, unknown } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
 export interface HostStates {
   readonly snapshot: Snapshot;
@@ -32,14 +33,14 @@ function stateText({ name, reach, manager, maintenance, quarantine }: HostObserv
 const versionOf = ({ figures, manager }: HostObservation, field: "libvirtVersion" | "hypervisorVersion"): string =>
   figures === null || manager !== undefined ? unknown : versionText(figures[field]);
 
-export function hostListText(states: HostStates, verbose = false): string {
+export function hostListText(states: HostStates, verbose = false): Lines {
   const { hosts, vms, takenAt } = states.snapshot;
   if (hosts.length === 0) return "there are no hosts yet; add one with: trunkline host add HOST";
   const counts = new Map<string, number>();
   for (const { host } of vms) counts.set(host, (counts.get(host) ?? 0) + 1);
   const countOf = ({ name, figures }: HostObservation): string =>
     figures === null ? unknown : String(counts.get(name) ?? 0);
-  return table(
+  return tableLines(
     hosts,
     [
       { title: "HOST", value: ({ name }) => name },
@@ -67,7 +68,7 @@ function cpuText(figures: HostObservation["figures"]): string {
     : `${percent(figures.cpuUsedRatio)} of ${threads}`;
 }
 
-export function hostText(host: HostObservation, states: HostStates): string {
+export function hostText(host: HostObservation, states: HostStates): Lines {
   const { name, uri, reach, figures, manager, observedAt } = host;
   const problem = reach.kind === "unreachable" && !states.phases.has(name) ? reach : undefined;
   const held = whyHeld(host);
@@ -100,5 +101,5 @@ export function hostText(host: HostObservation, states: HostStates): string {
           ["Address", uri],
         ] as const)),
   ]);
-  return [`${name}: ${stateText(host, states)}`, ...lines].join("\n");
+  return [`${name}: ${stateText(host, states)}`, ...lines];
 }

@@ -1,6 +1,7 @@
 import type { LeaseFileChange, LeaseSetup } from "@trunkline/model";
+import type { Lines } from "./lines.ts";
 
-export function leaseChangesText(setup: LeaseSetup): string {
+export function leaseChangesText(setup: LeaseSetup): Lines {
   const { host, path, state, packages, changes, createsLeases = false, obstacles, warnings } = setup;
   const isDone = state === "ready" && changes.length + packages.length + obstacles.length === 0 && !createsLeases;
   return [
@@ -11,7 +12,7 @@ export function leaseChangesText(setup: LeaseSetup): string {
     ...(path !== null && state !== "ready" ? [`  take     a lease in ${path}`] : []),
     ...warnings.map((text) => `  warn     ${text}`),
     ...obstacles.map((text) => `  block    ${text}`),
-  ].join("\n");
+  ];
 }
 
 function changeLines({ file, before, after }: LeaseFileChange): readonly string[] {

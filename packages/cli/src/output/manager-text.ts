@@ -1,14 +1,15 @@
-import { countText, managerProductNames, table } from "@trunkline/model";
+import { countText, managerProductNames, tableLines } from "@trunkline/model";
 import type { ManagerStatus, ManagerTest } from "@trunkline/model";
 import { ago } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
 const accessText = ({ allows }: ManagerStatus): string => (allows.length === 0 ? "read only" : allows.join(", "));
 
 const productText = ({ product, version }: ManagerStatus): string =>
   `${managerProductNames[product]}${version === null ? "" : ` ${version}`}`;
 
-export const managerListText = (managers: readonly ManagerStatus[], now: string): string =>
-  table(managers, [
+export const managerListText = (managers: readonly ManagerStatus[], now: string): Lines =>
+  tableLines(managers, [
     { title: "MANAGER", value: ({ name }) => name },
     { title: "PRODUCT", value: productText },
     { title: "STATE", value: ({ state }) => state },
@@ -27,7 +28,7 @@ export const managerNotes = ({ name, why, fix, remarks }: ManagerStatus): readon
   ...remarks.flatMap((remark) => withFix(`${name}: ${remark.message}`, remark.fix)),
 ];
 
-export function managerTestText({ manager, cannotMigrate, openUplinks }: ManagerTest, result: string): string {
+export function managerTestText({ manager, cannotMigrate, openUplinks }: ManagerTest, result: string): Lines {
   const { name, cluster, hosts, vms, allows, isBalancing, fingerprint } = manager;
   const uplinks = openUplinks.map(({ device, port }) => `${device}/${port}`).join(", ");
   const mayMigrate =
@@ -45,5 +46,5 @@ export function managerTestText({ manager, cannotMigrate, openUplinks }: Manager
           `the switch ports of these uplinks are unknown, so their VLANs cannot be checked: ${uplinks}`,
           "add the switches with trunkline switch add, or describe the cables (trunkline help managers)",
         )),
-  ].join("\n");
+  ];
 }

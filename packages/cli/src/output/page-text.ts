@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from "node:util";
 import { Marked } from "marked";
 import type { Token, Tokens } from "marked";
 import pc from "picocolors";
+import { commandLine } from "@trunkline/model";
 
 export interface IndexRow {
   /** The heading above the row's table. */
@@ -103,7 +104,7 @@ function linkText({ href, tokens }: Tokens.Link, isPointing: boolean): string {
   const topic = topicOf(href);
   if (!isPointing) return words;
   if (topic === undefined) return /^https?:/.test(href) && plain !== href ? `${words} (${href})` : words;
-  const command = eachWord(`trunkline help ${topic}`, pc.cyan);
+  const command = eachWord(commandLine`trunkline help ${topic}`, pc.cyan);
   return plain === `${topic}.md` ? command : `${words} (see: ${command})`;
 }
 

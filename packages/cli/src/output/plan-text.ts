@@ -1,9 +1,10 @@
-import { countText, memoryText, table } from "@trunkline/model";
+import { countText, memoryText, tableLines } from "@trunkline/model";
 import type { EstateNetwork } from "@trunkline/importers";
 import type { ClusterPlan, HostNetworks, PlacedVm, UnplacedVm } from "@trunkline/planning";
 import { balanceText } from "./balance-text.ts";
+import type { Lines } from "./lines.ts";
 
-export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlacement: boolean): string {
+export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlacement: boolean): Lines {
   const { name, vms, balance, unplaced, standby, networks } = plan;
   const load =
     vms.unknownLoad === 0 ? "" : `; the load of ${vms.unknownLoad} is unknown, so all their vCPUs count as busy`;
@@ -24,11 +25,11 @@ export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlac
     `  at ${Math.round(nightRatio * 100)} % of the CPU demand  ${namesOrNone(standby.night)}`,
     "",
     networksText(networks),
-  ].join("\n");
+  ];
 }
 
-function placementText(vms: readonly PlacedVm[]): string {
-  return table(vms, [
+function placementText(vms: readonly PlacedVm[]): Lines {
+  return tableLines(vms, [
     { title: "NEW HOST", value: ({ host }) => host },
     { title: "VM", value: ({ name }) => name },
     { title: "VCPUS", value: ({ vcpus }) => String(vcpus), isNumber: true },
@@ -51,7 +52,7 @@ function unplacedText(vms: readonly UnplacedVm[]): readonly string[] {
   ];
 }
 
-function networksText(hosts: readonly HostNetworks[]): string {
+function networksText(hosts: readonly HostNetworks[]): Lines {
   const found = new Map<string, { readonly network: EstateNetwork; readonly hosts: string[] }>();
   for (const { host, networks } of hosts)
     for (const network of networks) {
@@ -62,7 +63,7 @@ function networksText(hosts: readonly HostNetworks[]): string {
     }
   if (found.size === 0) return "the networks of the VMs are unknown";
   const rows = [...found.keys()].toSorted().flatMap((key) => found.get(key) ?? []);
-  return table(rows, [
+  return tableLines(rows, [
     { title: "NETWORK", value: ({ network }) => network.name },
     {
       title: "VLAN",

@@ -1,10 +1,11 @@
 import type { PoolStatus, PoolVm, ResourceClaim } from "@trunkline/model";
-import { table } from "@trunkline/model";
+import { tableLines } from "@trunkline/model";
+import type { Lines } from "./lines.ts";
 
-export function poolListText(statuses: readonly PoolStatus[]): string {
+export function poolListText(statuses: readonly PoolStatus[]): Lines {
   if (statuses.length === 0) return "there are no pools; trunkline pool set --help shows how to add one";
   const members = statuses.flatMap(({ pool }) => pool.vms.map((vm) => `  ${pool.name}: ${vm.name}${claimsText(vm)}`));
-  return [table(nested(statuses), columns), ...members, ...enforcementLines(statuses)].join("\n");
+  return [tableLines(nested(statuses), columns), ...members, ...enforcementLines(statuses)];
 }
 
 function enforcementLines(statuses: readonly PoolStatus[]): readonly string[] {

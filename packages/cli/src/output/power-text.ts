@@ -1,6 +1,7 @@
 import { countText } from "@trunkline/model";
 import type { HostStandby, PowerAction, PowerOverview, StandbyPhase, StandbyPreview } from "@trunkline/model";
 import { decimal, duration, factLines, localTime, percent, roughly } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
 const phaseTexts: Readonly<Record<StandbyPhase, string>> = {
   awake: "on",
@@ -14,7 +15,7 @@ const phaseTexts: Readonly<Record<StandbyPhase, string>> = {
 
 export const standbyPhaseText = (phase: StandbyPhase): string => phaseTexts[phase];
 
-export function standbyText({ host, phase, since, why, lastExit, automation }: HostStandby): string {
+export function standbyText({ host, phase, since, why, lastExit, automation }: HostStandby): Lines {
   const withReason = (text: string, reason: string | null): string => (reason === null ? text : `${text}: ${reason}`);
   const exit =
     lastExit === null
@@ -26,17 +27,17 @@ export function standbyText({ host, phase, since, why, lastExit, automation }: H
       ["Last wake-up", exit],
       ["Automation", automation ?? undefined],
     ]),
-  ].join("\n");
+  ];
 }
 
-export function previewText({ host, effects, refusal, canForce }: StandbyPreview): string {
+export function previewText({ host, effects, refusal, canForce }: StandbyPreview): Lines {
   const steps = effects.map((effect) => `  ${effect}`);
-  if (refusal === null) return steps.join("\n");
+  if (refusal === null) return steps;
   const force = canForce ? "; --force turns it off anyway, this time only" : "";
-  return [...steps, `  ${host} must stay on: ${refusal}${force}`].join("\n");
+  return [...steps, `  ${host} must stay on: ${refusal}${force}`];
 }
 
-export function powerText({ plan, energy }: PowerOverview, verbose = false): string {
+export function powerText({ plan, energy }: PowerOverview, verbose = false): Lines {
   const { before, after, outlook, actions, automation, assumptions } = plan;
   const change = (text: (state: typeof before) => string): string =>
     actions.length === 0 ? text(before) : `${text(before)}, afterwards ${text(after)}`;
@@ -63,7 +64,7 @@ export function powerText({ plan, energy }: PowerOverview, verbose = false): str
       ["Energy", `${kwh(energy.usedWh)} used and ${kwh(energy.savedWh)} saved since ${localTime(energy.since)}`],
       ...(verbose ? [...details, ...assumptions.map((text) => ["Assumption", text] as const)] : []),
     ]),
-  ].join("\n");
+  ];
 }
 
 function actionText({ host, reason, sleepMs, savesJ, costsJ, riskThreadS, vms }: PowerAction): readonly string[] {
@@ -80,7 +81,7 @@ function actionText({ host, reason, sleepMs, savesJ, costsJ, riskThreadS, vms }:
   ];
 }
 
-export function whyText({ plan, hosts }: PowerOverview, only: string | undefined): string {
+export function whyText({ plan, hosts }: PowerOverview, only: string | undefined): Lines {
   const held = plan.held.filter(({ host }) => only === undefined || host === only);
   const acted = plan.actions.filter(({ host }) => only === undefined || host === only);
   const known = hosts.filter(({ host }) => host === only);
@@ -88,5 +89,5 @@ export function whyText({ plan, hosts }: PowerOverview, only: string | undefined
     ...acted.flatMap(actionText),
     ...held.map(({ host, phase, reason }) => `${host} stays ${phaseTexts[phase]}: ${reason.message}`),
     ...known.map((standby) => standbyText(standby)),
-  ].join("\n");
+  ];
 }

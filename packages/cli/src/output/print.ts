@@ -2,12 +2,14 @@
  * Prints one document to standard output and everything else to standard error. Exit codes are described in
  * docs/reference/cli.md.
  */
-import pc from "picocolors";
 import { LabError } from "@trunkline/lab";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf, printable } from "@trunkline/model";
 import type { ErrorDetails } from "@trunkline/model";
 import { note } from "./note.ts";
 import { writeLines } from "./wrap.ts";
+import type { OutputStream } from "./wrap.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
 
 export { note };
 
@@ -17,19 +19,33 @@ export function printJson(document: unknown): void {
   process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
 }
 
-export function printText(text: string): void {
+export function printText(text: Lines): void {
   writeLines(process.stdout, text);
 }
 
 /** Prints text whose lines must stay as they are, such as XML, a script or a token. */
 export function printDocument(text: string): void {
-  process.stdout.write(`${text}\n`);
+  writeDocumentTo(process.stdout, `${text}\n`);
+}
+
+/** Files and pipes get the exact text. A terminal gets no control characters except tabs and line breaks. */
+export function writeDocumentTo(stream: OutputStream, text: string): void {
+  stream.write(stream.isTTY === true ? text.replaceAll(/[^\t\n]+/g, printable) : text);
 }
 
 export function printError(error: unknown, json: boolean): void {
   const shown = presentable(error);
   if (json) printJson({ error: shown });
-  else note(`${pc.red("error")}: ${shown.message}\n  ${shown.hint}\n  ${pc.dim(`(${shown.code})`)}`);
+  else {
+    const [first = "", ...items] = messageLines(shown);
+    note([`${colours.red("error")}: ${first}`, items, `  ${shown.hint}`, `  ${colours.dim(`(${shown.code})`)}`]);
+  }
+}
+
+/** The message of an error has several lines only if it introduces a list, whose items are indented. */
+function messageLines({ code, message }: { readonly code: string; readonly message: string }): readonly string[] {
+  const isList = /^[^\n]*:\n/.test(message) || code === "fabric.invalid";
+  return isList ? message.split(/\n(?= {2})/) : [message];
 }
 
 export function presentable(error: unknown): { code: string; message: string; hint: string; details: ErrorDetails } {

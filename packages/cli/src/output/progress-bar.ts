@@ -1,7 +1,9 @@
 /** One progress bar on standard error, below the lines that a command prints meanwhile. Pipes get only the lines. */
+import { printable } from "@trunkline/model";
 import { roughly } from "./units.ts";
 import { columnsOf, writeLines } from "./wrap.ts";
 import type { OutputStream } from "./wrap.ts";
+import type { Lines } from "./lines.ts";
 
 export interface Progress {
   /** Completed share from 0 to 1. */
@@ -34,13 +36,13 @@ export class ProgressBar {
     const width = Math.min(barColumns, Math.floor(columns / 4));
     const filled = Math.floor(this.#ratio * width);
     const bar = "█".repeat(filled) + "░".repeat(width - filled);
-    const text = `  ${bar}  ${progressText({ ratio: this.#ratio, remainingMs })}  ${activity}`;
+    const text = `  ${bar}  ${progressText({ ratio: this.#ratio, remainingMs })}  ${printable(activity)}`;
     // A line that fills the terminal would move the cursor to the next line.
     this.#bar = text.slice(0, columns - 1);
     this.#stream.write(`\r${this.#bar}${eraseRest}`);
   }
 
-  line(text: string): void {
+  line(text: Lines): void {
     if (this.#bar !== "") this.#stream.write(`\r${eraseRest}`);
     writeLines(this.#stream, text);
     if (this.#bar !== "") this.#stream.write(this.#bar);

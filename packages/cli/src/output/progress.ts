@@ -58,7 +58,7 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
   };
   return {
     begin: (title, detail) => {
-      bar.line(verbose && detail !== undefined ? `${title}\n  ${detail}` : title);
+      bar.line(verbose && detail !== undefined ? [title, `  ${detail}`] : title);
       show({});
     },
     phase: (phase, why) => {
@@ -93,7 +93,7 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
       prediction = predicted;
       // The report of a refused migration contains its checks.
       if (isBlocked(checks)) return;
-      bar.line([checkLines(checks, verbose), ...predictionLines(predicted, verbose)].join("\n"));
+      bar.line([checkLines(checks, verbose), ...predictionLines(predicted, verbose)]);
     },
     end: () => bar.end(),
   };

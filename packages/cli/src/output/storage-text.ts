@@ -1,10 +1,11 @@
-import { countText, table } from "@trunkline/model";
+import { countText, tableLines } from "@trunkline/model";
 import type { DiskUse, LeftoverStatus, SilentHost, StoragePlan, StoragePool } from "@trunkline/model";
 import { percent, size } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
-export function storageListText(pools: readonly StoragePool[]): string {
+export function storageListText(pools: readonly StoragePool[]): Lines {
   if (pools.length === 0) return "no host reports a storage pool; virsh pool-define-as adds one";
-  return table(pools, [
+  return tableLines(pools, [
     { title: "POOL", value: ({ id }) => id },
     { title: "ALSO ON", value: ({ hosts }) => (hosts.length > 1 ? countText(hosts.length - 1, "host") : "–") },
     { title: "STATE", value: ({ isActive }) => (isActive ? "active" : "inactive") },
@@ -22,10 +23,10 @@ function provisionedText({ provisionedBytes, capacityBytes }: StoragePool): stri
   return `${size(provisionedBytes)} (${percent(provisionedBytes / capacityBytes)})`;
 }
 
-export function diskListText(disks: readonly DiskUse[], verbose = false): string {
+export function diskListText(disks: readonly DiskUse[], verbose = false): Lines {
   if (disks.length === 0) return "no disks";
   const isShared = disks.some(({ usedBy }) => usedBy.length > 0);
-  return table(
+  return tableLines(
     disks,
     [
       { title: "VM", value: ({ vmName }) => vmName },
@@ -46,17 +47,17 @@ export function diskListText(disks: readonly DiskUse[], verbose = false): string
   );
 }
 
-export function leftoversText(leftovers: readonly LeftoverStatus[]): string {
+export function leftoversText(leftovers: readonly LeftoverStatus[]): Lines {
   if (leftovers.length === 0) return "no migration or disk move left a file behind";
   const lines = leftovers.flatMap(({ id, host, path, vmName, replacedBy, leftAt, bytes, why }) => [
     `${id}  ${path} on ${host}, ${size(bytes)}`,
     `  ${vmName} left it on ${leftAt.slice(0, "2026-01-01".length)}, and uses ${replacedBy.path} on ${replacedBy.host}`,
     ...(why.length === 0 ? ["  no host uses the file"] : why.map((reason) => `  keep: ${reason}`)),
   ]);
-  return [...lines, "no host knows whether a backup program needs a file; check this before you delete one"].join("\n");
+  return [...lines, "no host knows whether a backup program needs a file; check this before you delete one"];
 }
 
-export function storagePlanText({ moves, stays, problems, requested, removesOld }: StoragePlan): string {
+export function storagePlanText({ moves, stays, problems, requested, removesOld }: StoragePlan): Lines {
   const lines = [
     ...moves.map(
       ({ vmName, target, from, to, bytes }, at) =>
@@ -66,15 +67,11 @@ export function storagePlanText({ moves, stays, problems, requested, removesOld 
     ...problems,
   ];
   if (lines.length === 0) return "no disk needs to move";
-  if (moves.length === 0) return lines.join("\n");
+  if (moves.length === 0) return lines;
   const old = removesOld
     ? "unused old images are deleted afterwards"
     : "the old images stay and take space until you delete them: trunkline disk leftovers";
-  return [
-    ...lines,
-    old,
-    ...(requested.length === 0 ? [] : ["follow the disk moves with: trunkline migration list"]),
-  ].join("\n");
+  return [...lines, old, ...(requested.length === 0 ? [] : ["follow the disk moves with: trunkline migration list"])];
 }
 
 export const silentLines = (silent: readonly SilentHost[]): readonly string[] =>

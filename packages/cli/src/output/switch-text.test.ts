@@ -1,6 +1,7 @@
 import type { SwitchAnswer } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { switchText } from "./switch-text.ts";
+import { terminalText } from "./lines.ts";
 
 it("the port of a neighbour is printed with its name if the neighbour sends one, and otherwise with its MAC address", () => {
   const [card, other] = ["02:00:00:00:00:01", "02:00:00:00:00:02"];
@@ -24,7 +25,7 @@ it("the port of a neighbour is printed with its name if the neighbour sends one,
       { ports: [other], isSwitch: false },
     ],
   };
-  const [one = "", two = ""] = switchText(answer).split("\n").slice(-2);
+  const [one = "", two = ""] = terminalText(switchText(answer)).split("\n").slice(-2);
   expect(one.trimEnd()).toMatch(/ kvm1 eno1$/);
   expect(two.trimEnd()).toMatch(/ kvm1 02:00:00:00:00:02$/);
 });

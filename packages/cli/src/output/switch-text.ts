@@ -1,6 +1,6 @@
 import { rangeText } from "@trunkline/fabric";
 import type { SwitchRow } from "@trunkline/controller";
-import { countText, table } from "@trunkline/model";
+import { countText, tableLines } from "@trunkline/model";
 import type {
   Column,
   PhysicalPort,
@@ -11,12 +11,13 @@ import type {
   SwitchStatus,
 } from "@trunkline/model";
 import { ago, rate } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
 export const remarkLines = (remarks: readonly SwitchRemark[]): readonly string[] =>
   remarks.flatMap(({ message, fix }) => [`note: ${message}`, `  ${fix}`]);
 
-export const switchListText = (rows: readonly SwitchRow[], now: string): string =>
-  table(rows, [
+export const switchListText = (rows: readonly SwitchRow[], now: string): Lines =>
+  tableLines(rows, [
     { title: "SWITCH", value: ({ name }) => name },
     { title: "ADDRESS", value: ({ address, port }) => `${address}:${port}` },
     { title: "STATE", value: ({ state }) => state },
@@ -33,22 +34,17 @@ const numberText = (count: number | null): string => (count === null ? "–" : S
 export function switchStatusText(
   { name, address, port, login, readAt, why, fix, answer, loads }: SwitchStatus,
   now: string,
-): string {
+): Lines {
   const place = `${name} at ${address}:${port}, read by ${login}`;
   const silence = why === null ? [] : [`no answer: ${why}`, ...(fix === null ? [] : [`  ${fix}`])];
-  if (answer === null || readAt === null) return [`${place}, not read yet`, ...silence].join("\n");
-  return [
-    `${place}, last ${ago(readAt, now)}`,
-    ...silence,
-    switchText(answer, loads),
-    ...remarkLines(answer.remarks),
-  ].join("\n");
+  if (answer === null || readAt === null) return [`${place}, not read yet`, ...silence];
+  return [`${place}, last ${ago(readAt, now)}`, ...silence, switchText(answer, loads), ...remarkLines(answer.remarks)];
 }
 
 export function switchText(
   { name, reading, heard }: Pick<SwitchAnswer, "name" | "reading" | "heard">,
   loads: readonly PortLoad[] = [],
-): string {
+): Lines {
   const { device, ports, vlans, macs, neighbours, sources } = reading;
   const counted = [
     countText(ports.length, "port"),
@@ -59,7 +55,7 @@ export function switchText(
   return [
     `${name === "" ? "the switch" : name} (${device.vendorGuess ?? device.sysObjectId}): ${counted.join(", ")}`,
     "",
-    table(ports, [
+    tableLines(ports, [
       { title: "PORT", value: (port) => port.name },
       { title: "STATE", value: stateOf },
       { title: "SPEED", value: ({ speedBps }) => (speedBps === undefined ? "–" : speedText(speedBps)), isNumber: true },
@@ -70,7 +66,7 @@ export function switchText(
       ...(loads.length === 0 ? [] : loadColumns(loads)),
       { title: "NEIGHBOUR", value: (port) => neighbourOf({ reading, heard }, port) },
     ]),
-  ].join("\n");
+  ];
 }
 
 function loadColumns(loads: readonly PortLoad[]): readonly Column<PhysicalPort>[] {

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { Task } from "@trunkline/api";
 import { taskTable } from "./task-text.ts";
+import { terminalText } from "./lines.ts";
 
 const task: Task = {
   id: "t1",
@@ -17,7 +18,10 @@ const task: Task = {
 };
 
 it("details get their own line only on a terminal without room for their column", () => {
-  const linesAt = (columns: number): readonly string[] => taskTable([task], false, columns).split("\n").slice(1);
+  const linesAt = (columns: number): readonly string[] =>
+    terminalText(taskTable([task], false, columns))
+      .split("\n")
+      .slice(1);
   expect(linesAt(100)).toEqual([expect.stringMatching(/completed$/), expect.stringMatching(/^ +2 VMs migrated$/)]);
   expect(linesAt(160)).toEqual([expect.stringMatching(/completed {2}2 VMs migrated$/)]);
 });

@@ -1,22 +1,24 @@
 import { underParents } from "@trunkline/api";
 import type { Task, TaskDetails } from "@trunkline/api";
-import { table } from "@trunkline/model";
+import { tableLines } from "@trunkline/model";
 import { localTime } from "./units.ts";
 import { columnsOf, narrowestColumn } from "./wrap.ts";
+import type { Lines } from "./lines.ts";
+import { linesOf } from "./lines.ts";
 
 /** Children are indented below their parent. Details get their own line if a terminal has no room for their column. */
-export function taskTable(tasks: readonly Task[], verbose = false, columns = columnsOf(process.stdout)): string {
+export function taskTable(tasks: readonly Task[], verbose = false, columns = columnsOf(process.stdout)): Lines {
   const rows = underParents(tasks);
   const wide = tableOf(rows, verbose, true);
-  const [head = "", ...lines] = tableOf(rows, verbose, false).split("\n");
-  if (columns === undefined || wide.indexOf("DETAILS") + narrowestColumn <= columns) return wide;
+  const [head = "", ...lines] = linesOf(tableOf(rows, verbose, false));
+  if (columns === undefined || (linesOf(wide)[0] ?? "").indexOf("DETAILS") + narrowestColumn <= columns) return wide;
   const indent = " ".repeat(head.indexOf("TASK") + 2);
-  const details = rows.map(({ task }) => (task.result === "" ? "" : `\n${indent}${task.result}`));
-  return [head, ...lines.map((line, at) => line + (details[at] ?? ""))].join("\n");
+  const details = rows.map(({ task }) => (task.result === "" ? [] : `${indent}${task.result}`));
+  return [head, ...lines.map((line, at) => [line, details[at] ?? []])];
 }
 
-const tableOf = (rows: readonly { task: Task; depth: number }[], verbose: boolean, hasDetails: boolean): string =>
-  table(
+const tableOf = (rows: readonly { task: Task; depth: number }[], verbose: boolean, hasDetails: boolean): Lines =>
+  tableLines(
     rows,
     [
       { title: "TIME", value: ({ task }) => localTime(task.at) },
@@ -35,7 +37,7 @@ export function taskLine(task: Task): string {
   return `${title}${object === null ? "" : ` ${object.name}`}: ${stateText(task)}${result === "" ? "" : `. ${result}`}`;
 }
 
-export function taskText({ children, ...task }: TaskDetails, verbose = false): string {
+export function taskText({ children, ...task }: TaskDetails, verbose = false): Lines {
   const { id, by, requestedAt, parent, state, at } = task;
   return [
     taskLine(task),
@@ -44,7 +46,7 @@ export function taskText({ children, ...task }: TaskDetails, verbose = false): s
     ...(parent === undefined ? [] : [`  part of: ${parent}`]),
     ...(state === "queued" || state === "running" ? [] : [`  ended at ${localTime(at)}`]),
     ...(children.length === 0 ? [] : ["", taskTable(children, verbose)]),
-  ].join("\n");
+  ];
 }
 
 function stateText({ state, isProblem, isRefused, progress }: Task): string {

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { hostName, moveId } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
 import { checkLines, readyText, reportText } from "./text.ts";
+import { terminalText } from "./lines.ts";
 
 const report: MoveReport = {
   moveId: moveId("m1"),
@@ -20,33 +21,39 @@ const report: MoveReport = {
 
 describe("the text of a report", () => {
   it("contains the command that shows the migration", () => {
-    expect(reportText(report)).toContain("trunkline migration show m1");
-    expect(reportText({ ...report, outcome: "failed", measured: null })).toContain("trunkline migration show m1");
+    expect(terminalText(reportText(report))).toContain("trunkline migration show m1");
+    expect(terminalText(reportText({ ...report, outcome: "failed", measured: null }))).toContain(
+      "trunkline migration show m1",
+    );
   });
 
   it("begins with the result, and shows passed verifications only if it is verbose", () => {
     const evidence = [{ rule: "runs-once", severity: "pass", subject: "vm1", message: "h1 has no copy" }] as const;
     const done = { ...report, evidence, measured: { moveMs: 11_576, downtimeMs: 108.4, rounds: 3, phases: {} } };
-    expect(stripVTControlCharacters(reportText(done)).split("\n")).toEqual([
+    expect(stripVTControlCharacters(terminalText(reportText(done))).split("\n")).toEqual([
       "vm1 migrated from h1 to h2",
       "  Duration          11.6 s",
       "  Downtime          108 ms",
       "  Verification      1 of 1 checks pass",
       "  details: trunkline migration show m1",
     ]);
-    expect(reportText(done, true)).toMatch(/Rounds +3[^]*h1 has no copy/);
+    expect(terminalText(reportText(done, true))).toMatch(/Rounds +3[^]*h1 has no copy/);
   });
 
   it("states that the VM runs on neither host", () => {
     const failure = { code: "move.failed", message: "neither host has a running copy: the QEMU process is gone" };
-    const text = reportText({ ...report, outcome: "failed", runsOn: null, failure });
+    const text = terminalText(reportText({ ...report, outcome: "failed", runsOn: null, failure }));
     expect(text).toContain("the VM runs on neither host");
   });
 
   it("states where the VM runs after a refused migration, or that this is unknown", () => {
     const refused = { ...report, outcome: "refused", measured: null } as const;
-    expect(reportText({ ...refused, runsOn: hostName("h1") })).toContain("nothing was changed, the VM runs on h1");
-    expect(reportText({ ...refused, runsOn: null })).toContain("nothing was changed, it is unknown where the VM runs");
+    expect(terminalText(reportText({ ...refused, runsOn: hostName("h1") }))).toContain(
+      "nothing was changed, the VM runs on h1",
+    );
+    expect(terminalText(reportText({ ...refused, runsOn: null }))).toContain(
+      "nothing was changed, it is unknown where the VM runs",
+    );
   });
 
   it("begins with the fact that the VM is unreachable, and the command that migrates it back", () => {
@@ -58,7 +65,9 @@ describe("the text of a report", () => {
       message: "it does not answer h3",
       fix,
     } as const;
-    const [first, second, third] = reportText({ ...report, reached: false, evidence: [finding] }).split("\n");
+    const [first, second, third] = terminalText(reportText({ ...report, reached: false, evidence: [finding] })).split(
+      "\n",
+    );
     expect(first).toContain("cannot be reached");
     expect(second).toContain("it does not answer h3");
     expect(third).toContain(fix);
@@ -68,7 +77,7 @@ describe("the text of a report", () => {
     ["was refused", { ...report, outcome: "refused", measured: null }],
     ["had nothing to do", { ...report, measured: null }],
   ] as const)("contains no command that shows the migration if it %s", (_why, unrecorded) => {
-    expect(reportText(unrecorded)).not.toContain("migration show");
+    expect(terminalText(reportText(unrecorded))).not.toContain("migration show");
   });
 });
 
@@ -83,7 +92,7 @@ describe("the text of checks", () => {
   } as const;
 
   it("combines all checks that failed because the target is silent", () => {
-    const text = checkLines([block, unasked("identity-collision"), unasked("cpu-compatible")], false);
+    const text = terminalText(checkLines([block, unasked("identity-collision"), unasked("cpu-compatible")], false));
     expect(text.match(/silent/g)).toHaveLength(1);
     expect(text).toContain("fix: wake it");
     expect(text).toContain("2 more checks could not run, because h2 is unreachable");
@@ -95,17 +104,19 @@ describe("the text of checks", () => {
       "vm1 can migrate to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of cpu-compatible is unknown; nothing was changed",
     );
     expect(readyText({ ...report, checks: [] })).toBe("vm1 can migrate to h2; nothing was changed");
-    expect(checkLines(checks, false)).toContain("0 of 3 checks pass; it is unknown whether the network reaches the VM");
+    expect(terminalText(checkLines(checks, false))).toContain(
+      "0 of 3 checks pass; it is unknown whether the network reaches the VM",
+    );
   });
 
   it("contains the fix of a warning only if all checks are listed", () => {
     const warning = { ...block, severity: "warn", fix: "drop VRRP" } as const;
-    expect(checkLines([warning], false)).not.toContain("drop VRRP");
-    expect(checkLines([warning], true)).toContain("fix: drop VRRP");
+    expect(terminalText(checkLines([warning], false))).not.toContain("drop VRRP");
+    expect(terminalText(checkLines([warning], true))).toContain("fix: drop VRRP");
   });
 
   it("lists all checks separately if the target answers", () => {
-    expect(checkLines([block, unasked("cpu-compatible")], false)).toContain("cpu-compatible");
+    expect(terminalText(checkLines([block, unasked("cpu-compatible")], false))).toContain("cpu-compatible");
   });
 });
 
@@ -113,6 +124,6 @@ it("the messages of checks begin in one column, even after a long name", () => {
   const checks = ["snapshots", "identity-collision"].map(
     (rule) => ({ rule, severity: "pass", subject: "vm1", message: "fine" }) as const,
   );
-  const lines = stripVTControlCharacters(checkLines(checks, true)).split("\n");
+  const lines = stripVTControlCharacters(terminalText(checkLines(checks, true))).split("\n");
   expect(lines.map((line) => line.indexOf("fine"))).toEqual([31, 31]);
 });

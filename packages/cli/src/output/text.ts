@@ -1,5 +1,4 @@
 /** Texts of checks, predictions and reports of migrations. */
-import pc from "picocolors";
 import { commandLine, countText, isBlocked, transportText, unknownChecksText, unknownsText } from "@trunkline/model";
 import type {
   Accuracy,
@@ -14,12 +13,14 @@ import type {
 } from "@trunkline/model";
 import { duration, factLines, percent, roughly, size } from "./units.ts";
 import { effectLines } from "./traffic-text.ts";
+import { colours } from "./colours.ts";
+import type { Lines } from "./lines.ts";
 
 const marks: Readonly<Record<Severity, string>> = {
-  pass: pc.green("pass   "),
-  warn: pc.yellow("warn   "),
-  block: pc.red("BLOCK  "),
-  unknown: pc.cyan("unknown"),
+  pass: colours.green("pass   "),
+  warn: colours.yellow("warn   "),
+  block: colours.red("BLOCK  "),
+  unknown: colours.cyan("unknown"),
 };
 
 /** Phases of migrations and disk moves, in the words of the web pages. */
@@ -72,7 +73,7 @@ export const withoutFix = (check: CheckResult): CheckResult =>
   check.severity === "warn" ? { ...check, fix: undefined } : check;
 
 /** Lists blocking checks first, unless all checks are listed. */
-export function checkLines(checks: readonly CheckResult[], all: boolean): string {
+export function checkLines(checks: readonly CheckResult[], all: boolean): Lines {
   const of = (severity: Severity): readonly CheckResult[] => checks.filter((check) => check.severity === severity);
   const shown = all ? checks : [...of("block"), ...of("warn").map(withoutFix), ...of("unknown")];
   const ruleWidth = Math.max(usualRuleWidth, ...shown.map(({ rule }) => rule.length));
@@ -83,7 +84,7 @@ export function checkLines(checks: readonly CheckResult[], all: boolean): string
   const limited = new Set(
     checks.flatMap(({ subject, restsOn }) => (restsOn === undefined ? [] : [`  ${subject}: ${restsOn}`])),
   );
-  return [...lines, ...(all ? [] : [summary, ...limited, ...more])].join("\n");
+  return [...lines, ...(all ? [] : [summary, ...limited, ...more])];
 }
 
 export const unknownLines = (unknowns: readonly Unknown[] = []): readonly string[] =>
@@ -114,7 +115,7 @@ function withoutEchoes(checks: readonly CheckResult[]): readonly CheckResult[] {
 }
 
 /** Begins with the result. A refused migration continues with the checks that block it. */
-export function reportText(report: MoveReport, verbose = false): string {
+export function reportText(report: MoveReport, verbose = false): Lines {
   const { failure, outcome, checks, network, evidence } = report;
   const isRefused = outcome === "refused" && isBlocked(checks);
   return [
@@ -126,9 +127,9 @@ export function reportText(report: MoveReport, verbose = false): string {
     ...(verbose && network !== undefined ? networkLines(network) : []),
     ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
     ...(!verbose && wasRecorded(report)
-      ? [pc.dim(`  details: ${commandLine`trunkline migration show ${shortId(report.moveId)}`}`)]
+      ? [colours.dim(`  details: ${commandLine`trunkline migration show ${shortId(report.moveId)}`}`)]
       : []),
-  ].join("\n");
+  ];
 }
 
 /** Commands accept the beginning of an ID. */
@@ -155,7 +156,7 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
   ]);
 }
 
-function verificationLines({ evidence, reached }: MoveReport, verbose: boolean): readonly string[] {
+function verificationLines({ evidence, reached }: MoveReport, verbose: boolean): readonly Lines[] {
   if (verbose) return ["verification:", checkLines(evidence, true)];
   const passed = evidence.filter(({ severity }) => severity === "pass").length;
   // The lines about a VM that is cut off already contain that finding.
@@ -168,7 +169,7 @@ function verificationLines({ evidence, reached }: MoveReport, verbose: boolean):
   ];
 }
 
-export function accuracyText({ moves, total, bytes, downtimeMs, withinRange, endForetold }: Accuracy): string {
+export function accuracyText({ moves, total, bytes, downtimeMs, withinRange, endForetold }: Accuracy): Lines {
   if (moves === 0) return "no finished migration has a prediction yet";
   const share = (value: number | null | undefined): string =>
     value === null || value === undefined ? "–" : `${(value * 100).toFixed(1)} %`;
@@ -182,10 +183,10 @@ export function accuracyText({ moves, total, bytes, downtimeMs, withinRange, end
     line("downtime", duration(downtimeMs?.median), duration(downtimeMs?.p90)),
     `  within the predicted range: ${percent(withinRange)}`,
     `  correct about whether the copy finishes: ${percent(endForetold)}`,
-  ].join("\n");
+  ];
 }
 
-function networkLines({ links, flows }: NetworkReport): readonly string[] {
+function networkLines({ links, flows }: NetworkReport): readonly Lines[] {
   const linkLines = links.map(({ from, to, predictedBytes, measuredBytes }) => {
     const predicted = `predicted ${size(predictedBytes)}`;
     return `  ${`${from} > ${to}`.padEnd(18)} ${size(measuredBytes).padStart(12)}   ${predicted}`;
@@ -193,7 +194,7 @@ function networkLines({ links, flows }: NetworkReport): readonly string[] {
   const flowLines = flows.map(({ flow, before, after, roundTripDeltaUs, siteCrossingsBefore, siteCrossingsAfter }) => {
     const slower = roundTripDeltaUs === null ? "" : `, ${(roundTripDeltaUs / 1000).toFixed(1)} ms more per round trip`;
     const crossings = `${siteCrossingsBefore} -> ${siteCrossingsAfter} crossings between sites`;
-    return `  ${flow}: ${crossings}${slower}\n    before ${before}\n    after  ${after}`;
+    return [`  ${flow}: ${crossings}${slower}`, `    before ${before}`, `    after  ${after}`];
   });
   return [
     ...(linkLines.length === 0 ? [] : ["memory sent over each link:", ...linkLines]),
@@ -210,7 +211,7 @@ function wasRecorded(report: MoveReport): boolean {
  * Reports a VM that runs but may be unreachable, with the command that undoes the migration. These lines precede all figures.
  */
 function cutOffLines({ reached, evidence }: MoveReport): readonly string[] {
-  if (reached === null) return [`  ${pc.cyan("it is unknown")} whether the network reaches the VM there`];
+  if (reached === null) return [`  ${colours.cyan("it is unknown")} whether the network reaches the VM there`];
   const finding = reached === false ? evidence.find(({ rule }) => rule === "reached") : undefined;
   if (finding === undefined) return [];
   return [`  ${finding.message}`, ...(finding.fix === undefined ? [] : [`  to undo: ${finding.fix}`])];
@@ -223,21 +224,21 @@ function headline(report: MoveReport): string {
     : report.runsOn === null
       ? "it is unknown where the VM runs"
       : `the VM runs on ${report.runsOn}`;
-  const name = pc.bold(report.vm);
+  const name = colours.bold(report.vm);
   switch (report.outcome) {
     case "completed":
       if (report.reached === false)
-        return `${name} was migrated from ${report.source} to ${report.target} and runs there, but ${pc.red("cannot be reached")}`;
+        return `${name} was migrated from ${report.source} to ${report.target} and runs there, but ${colours.red("cannot be reached")}`;
       return report.measured === null
         ? `${name} ${isOff ? "is already" : "already runs"} on ${report.runsOn ?? report.target}; nothing to do`
-        : `${name} ${pc.green("migrated")} from ${report.source} to ${report.target}`;
+        : `${name} ${colours.green("migrated")} from ${report.source} to ${report.target}`;
     case "refused":
-      return `${name} was ${pc.yellow("not migrated")}: nothing was changed, ${where}`;
+      return `${name} was ${colours.yellow("not migrated")}: nothing was changed, ${where}`;
     case "failed":
-      return `the migration of ${name} to ${report.target} ${pc.red("failed")}; ${report.runsOn === null && !isOff ? "the VM runs on neither host" : where}`;
+      return `the migration of ${name} to ${report.target} ${colours.red("failed")}; ${report.runsOn === null && !isOff ? "the VM runs on neither host" : where}`;
     case "cancelled":
       return `the migration of ${name} was cancelled; ${where}`;
     case "unsettled":
-      return `the result of the migration of ${name} is ${pc.red("unknown")}: ${where}; ${report.source} and ${report.target} must both answer`;
+      return `the result of the migration of ${name} is ${colours.red("unknown")}: ${where}; ${report.source} and ${report.target} must both answer`;
   }
 }

@@ -1,6 +1,8 @@
-import { busiestLinkText, lastingEffectText, protocolText, samplingText, table } from "@trunkline/model";
+import { busiestLinkText, lastingEffectText, protocolText, samplingText, tableLines } from "@trunkline/model";
 import type { LinkHistory, NetworkReport, PlannedLink, TrafficStatus, VmTraffic } from "@trunkline/model";
 import { factLines, rate } from "./units.ts";
+import { paragraphs } from "./lines.ts";
+import type { Lines } from "./lines.ts";
 
 export const busiestLinkLines = (links: readonly PlannedLink[] | undefined): readonly string[] =>
   factLines([["Busiest link", busiestLinkText(links)]]);
@@ -10,11 +12,11 @@ export const effectLines = (network: NetworkReport | undefined): readonly string
     ? []
     : [...busiestLinkLines(network.loads), ...factLines([["Lasting effect", lastingEffectText(network)]])];
 
-export function peersText(traffic: VmTraffic, verbose = false): string {
+export function peersText(traffic: VmTraffic, verbose = false): Lines {
   const { peers } = traffic;
   const state = `Traffic is ${samplingText(traffic)}`;
   if (peers.length === 0) return state;
-  const rows = table(
+  const rows = tableLines(
     peers,
     [
       { title: "PEER", value: ({ name }) => name },
@@ -33,35 +35,35 @@ export function peersText(traffic: VmTraffic, verbose = false): string {
     ],
     verbose,
   );
-  return `${state}\n${rows}`;
+  return [state, rows];
 }
 
-export function trafficStatusText({ isOn, hosts, gateways }: TrafficStatus): string {
+export function trafficStatusText({ isOn, hosts, gateways }: TrafficStatus): Lines {
   if (!isOn) return "traffic is not measured; turn it on with: trunkline setting set network.measureTraffic true";
-  return [
-    table(hosts, [
+  return paragraphs([
+    tableLines(hosts, [
       { title: "HOST", value: ({ host }) => host },
       { title: "VMS", value: ({ vms, measuredVms }) => `${measuredVms} of ${vms}`, isNumber: true },
       { title: "TRAFFIC", value: samplingText },
     ]),
     gateways.length === 0
       ? "no gateway was found yet"
-      : table(gateways, [
+      : tableLines(gateways, [
           { title: "GATEWAY", value: ({ address, mac }) => address ?? mac },
           { title: "VLAN", value: ({ vlan }) => String(vlan ?? "unknown"), isNumber: true },
           { title: "PROTOCOL", value: protocolText },
           { title: "ACTIVE ROUTER", value: ({ routers }) => routers.join(", ") || "–" },
           { title: "AT", value: ({ devices }) => devices.join(", ") || "unknown" },
         ]),
-  ].join("\n\n");
+  ]);
 }
 
 /** Lists each migration in the row of the last sample before its end. */
-export function linkHistoryText({ link, from, to, items, migrations }: LinkHistory): string {
+export function linkHistoryText({ link, from, to, items, migrations }: LinkHistory): Lines {
   if (items.every(({ forwardBps, reverseBps }) => forwardBps === null && reverseBps === null))
     return `${link} was not measured in this time`;
   const marks = migrations.map((move) => ({ ...move, at: items.findLast(({ at }) => at <= move.endedAt)?.at }));
-  return table(items, [
+  return tableLines(items, [
     { title: "TIME", value: ({ at }) => new Date(at).toLocaleString("sv") },
     { title: `FROM ${from}`, value: ({ forwardBps }) => rate(forwardBps), isNumber: true },
     { title: `FROM ${to}`, value: ({ reverseBps }) => rate(reverseBps), isNumber: true },

@@ -3,6 +3,7 @@ import type { UpdateRun, UpdatedHost } from "@trunkline/model";
 import { waitingHost } from "@trunkline/scheduler";
 import { expect, it } from "vitest";
 import { updateProgress, updateRunText } from "./update-text.ts";
+import { terminalText } from "./lines.ts";
 
 const at = "2026-03-01T10:00:00.000Z";
 
@@ -20,7 +21,7 @@ const runOf = (host: Partial<UpdatedHost>, run: Partial<UpdateRun> = {}): Update
 });
 
 const textOf = (host: Partial<UpdatedHost>, run: Partial<UpdateRun> = {}): string =>
-  updateRunText(runOf(host, run), Date.parse(at) + 180_000);
+  terminalText(updateRunText(runOf(host, run), Date.parse(at) + 180_000));
 
 it("shows the time of the current phase, and no number of updates before they were read", () => {
   expect(textOf({ phase: "preparing" })).toMatch(/^h1 +preparing +– +– +– +3 min/m);

@@ -1,4 +1,4 @@
-import { countText, table } from "@trunkline/model";
+import { countText, tableLines } from "@trunkline/model";
 import type {
   ClusterEvent,
   PlannedHostUpdate,
@@ -10,17 +10,18 @@ import type {
 import { updateDurationMs } from "@trunkline/scheduler";
 import type { Progress } from "./progress-bar.ts";
 import { roughly } from "./units.ts";
+import type { Lines } from "./lines.ts";
 
-export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atOnce = 1, verbose = false): string {
+export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atOnce = 1, verbose = false): Lines {
   const due = hosts.filter(({ isDue }) => isDue);
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
   const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
   const problems = hosts.flatMap(({ host, problems: found }) =>
     found.map((problem) => `  BLOCKED  ${host}: ${problem}`),
   );
-  if (due.length === 0) return [overview, ...problems, ...leftOutLines(leftOut)].join("\n");
+  if (due.length === 0) return [overview, ...problems, ...leftOutLines(leftOut)];
   const total = `, in ${roughly(due.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0))}`;
-  const rows = table(
+  const rows = tableLines(
     due,
     [
       { title: "HOST", value: ({ host }) => host },
@@ -51,7 +52,7 @@ export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atO
     ...problems,
     ...risks,
     ...leftOutLines(leftOut),
-  ].join("\n");
+  ];
 }
 
 const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
@@ -60,13 +61,13 @@ const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
 const targetsOf = ({ vms }: PlannedHostUpdate): string =>
   [...new Set(vms.map(({ target }) => target))].toSorted().join(", ") || "–";
 
-export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun, nowMs: number): string {
+export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun, nowMs: number): Lines {
   const headline = `update run ${id} of ${requestedBy} is ${state}${why === null ? "" : `: ${why}`}`;
   const remarkOf = ({ host, why: reason, remarks = [] }: UpdatedHost): string => {
     const isInHeadline = why?.includes(`${host}: ${reason}`) === true;
     return [...(reason === null ? [] : [isInHeadline ? "see above" : reason]), ...remarks].join("; ");
   };
-  const rows = table(hosts, [
+  const rows = tableLines(hosts, [
     { title: "HOST", value: ({ host }) => host },
     { title: "PHASE", value: ({ phase }) => phase },
     { title: "UPDATES", value: updatesOf, isNumber: true },
@@ -82,7 +83,7 @@ export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: U
   const repair = hosts.some(({ phase }) => phase === "failed") ? "remove the cause, then " : "";
   const next =
     state === "paused" || state === "stopped" ? [`${repair}continue with: trunkline host update continue`] : [];
-  return [headline, rows, ...details, ...leftOutLines(leftOut), ...next].join("\n");
+  return [headline, rows, ...details, ...leftOutLines(leftOut), ...next];
 }
 
 const updatesOf = ({ packages, removes, before, phase }: UpdatedHost): string =>

@@ -1,8 +1,8 @@
-import pc from "picocolors";
 import { verdictLabels, verdictSubjects } from "@trunkline/model";
 import type { ClusterVerdict, Verdict } from "@trunkline/model";
+import { colours } from "./colours.ts";
 
-const colors = { good: pc.green, bad: pc.yellow, "not-checked": pc.bold } as const;
+const colors = { good: colours.green, bad: colours.yellow, "not-checked": colours.bold } as const;
 
 /** For example "Network: Not checked: could not read sw1". */
 export const titledVerdict = ({ title, state, summary }: Verdict & { readonly title: string }): string =>

@@ -1,7 +1,9 @@
 /** VMs with the labels of the web pages. */
-import { countText, placementText, storageLockOf, table, managedFacts } from "@trunkline/model";
+import { countText, managedFacts, placementText, storageLockOf, tableLines } from "@trunkline/model";
 import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement, HostObservation } from "@trunkline/model";
 import { ago, factLines, localTime, memory, percent, rate, size, unknown } from "./units.ts";
+import { paragraphs } from "./lines.ts";
+import type { Lines } from "./lines.ts";
 
 const powerTexts: Readonly<Record<PowerState, string>> = {
   running: "running",
@@ -25,10 +27,10 @@ export function vmListText(
   vms: readonly VmObservation[],
   now: string,
   { verbose = false, showsHost = true }: { readonly verbose?: boolean; readonly showsHost?: boolean },
-): string {
+): Lines {
   if (vms.length === 0) return "no VMs";
   const order = new Intl.Collator("en", { numeric: true });
-  return table(
+  return tableLines(
     vms.toSorted((one, other) => order.compare(one.name, other.name)),
     [
       { title: "VM", value: ({ name }) => name },
@@ -45,11 +47,11 @@ export function vmListText(
 }
 
 /** Returns one table, or none if the hosts have no containers. */
-export function containerTable(hosts: readonly HostObservation[]): readonly string[] {
+export function containerTable(hosts: readonly HostObservation[]): readonly Lines[] {
   const rows = containersOf(hosts);
   if (rows.length === 0) return [];
   return [
-    table(rows, [
+    tableLines(rows, [
       { title: "CONTAINER", value: ({ name }) => name },
       { title: "HOST", value: ({ host }) => host },
       { title: "STATE", value: ({ power }) => powerTexts[power] },
@@ -67,7 +69,7 @@ export interface VmFacts {
   readonly placement: VmPlacement | null;
 }
 
-export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbose = false): string {
+export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbose = false): Lines {
   const cpus = countText(vm.vcpus, "vCPU");
   const known = <T>(value: T | null | undefined, format: (value: T) => string): string | undefined =>
     value === null || value === undefined ? undefined : format(value);
@@ -94,12 +96,12 @@ export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbo
     ...(verbose ? hardware : []),
   ]);
   const tables = details === null ? [] : [diskTable(details, verbose), nicTable(details)].flat();
-  return [[`${vm.name}: ${stateText(vm)} on ${vm.host}`, ...lines].join("\n"), ...tables].join("\n\n");
+  return paragraphs([[`${vm.name}: ${stateText(vm)} on ${vm.host}`, ...lines], ...tables]);
 }
 
-function diskTable({ disks }: VmDetails, verbose: boolean): readonly string[] {
+function diskTable({ disks }: VmDetails, verbose: boolean): readonly Lines[] {
   if (disks.length === 0) return [];
-  const text = table(disks, [
+  const text = tableLines(disks, [
     { title: "DISK", value: ({ target }) => target },
     { title: "SIZE", value: ({ capacityBytes }) => size(capacityBytes), isNumber: true },
     { title: "ALLOCATED", value: ({ allocatedBytes }) => size(allocatedBytes), isNumber: true },
@@ -108,7 +110,7 @@ function diskTable({ disks }: VmDetails, verbose: boolean): readonly string[] {
     { title: "LOCATION", value: ({ backing }) => locationText(backing) },
   ]);
   const locks = verbose ? disks.map((disk) => `  lock of ${disk.target}: ${storageLockOf(disk).why}`) : [];
-  return [[text, ...locks].join("\n")];
+  return [[text, ...locks]];
 }
 
 function locationText(backing: DiskBacking): string {
@@ -125,10 +127,10 @@ function locationText(backing: DiskBacking): string {
   }
 }
 
-function nicTable({ nics }: VmDetails): readonly string[] {
+function nicTable({ nics }: VmDetails): readonly Lines[] {
   if (nics.length === 0) return [];
   return [
-    table(nics, [
+    tableLines(nics, [
       { title: "MAC", value: ({ mac }) => mac },
       { title: "NETWORK", value: ({ network, bridge, device }) => network ?? bridge ?? device ?? unknown },
       { title: "VLAN", value: ({ vlans }) => vlans.join(", ") || "untagged" },

@@ -1,5 +1,7 @@
 /** Breaks long lines between words, so that they fit a terminal. Output for pipes keeps one line per message. */
 import { stripVTControlCharacters } from "node:util";
+import { terminalText } from "./lines.ts";
+import type { Lines } from "./lines.ts";
 
 export interface OutputStream {
   readonly isTTY?: boolean;
@@ -29,7 +31,8 @@ export function columnsOf({ isTTY, columns = 0 }: OutputStream): number | undefi
   return columns > 0 ? columns : assumedColumns;
 }
 
-export function writeLines(stream: OutputStream, text: string): void {
+export function writeLines(stream: OutputStream, lines: Lines): void {
+  const text = terminalText(lines);
   const columns = columnsOf(stream);
   stream.write(`${columns === undefined ? text : wrap(text, columns)}\n`);
 }

@@ -36,7 +36,7 @@ export async function detach(options: ServeOptions): Promise<void> {
       reject(
         new TrunklineError(
           "service.unreachable",
-          `the controller stopped immediately after its start:\n${lastLines(logPath)}`,
+          `the controller stopped immediately after its start:\n  ${lastLines(logPath)}`,
         ),
       );
     });
@@ -87,7 +87,7 @@ async function urlOf(folder: string, path: string, logPath: string): Promise<str
     if (url !== undefined) return url;
     await delay(limits.stopAskMs);
   }
-  throw new TrunklineError("service.unreachable", `the controller did not start in time:\n${lastLines(logPath)}`);
+  throw new TrunklineError("service.unreachable", `the controller did not start in time:\n  ${lastLines(logPath)}`);
 }
 
 function printStarted(
@@ -110,24 +110,19 @@ function printStarted(
     ],
     "List the VMs".length,
   );
-  note(
-    [
-      `${isNew ? "The controller was started" : "A controller is already running"} at ${url}${simulated}`,
-      ...facts,
-    ].join("\n"),
-  );
+  note([`${isNew ? "The controller was started" : "A controller is already running"} at ${url}${simulated}`, ...facts]);
 }
 
 const shownLines = 5;
 
 function lastLines(path: string): string {
-  return readFileSync(path, "utf8").trim().split("\n").slice(-shownLines).map(sentenceIn).join("\n");
+  return readFileSync(path, "utf8").trim().split("\n").slice(-shownLines).map(sentenceIn).join("\n  ");
 }
 
 function sentenceIn(line: string): string {
   try {
     const { msg, hint } = JSON.parse(line) as { readonly msg?: string; readonly hint?: string };
-    return [msg ?? line, ...(hint === undefined ? [] : [hint])].join("\n  ");
+    return [msg ?? line, ...(hint === undefined ? [] : [hint])].join("\n    ");
   } catch {
     return line;
   }

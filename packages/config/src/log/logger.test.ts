@@ -192,6 +192,12 @@ describe("a line of the pretty log", () => {
     );
   });
 
+  it.each([true, false])("escapes C1 and changes of direction, also in errors (pretty: %s)", (pretty) => {
+    const text = logOf((log) => log.warn({ err: new Error("c\u001b[2J\u009b") }, "a\u009b\u202eä"), { pretty });
+    expect(text).toContain("a\\u009b\\u202eä");
+    expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
+  });
+
   it("escapes control characters in messages", () => {
     expect(logOf((log) => log.info("a\u001b[2Jb\nc"), { pretty: true })).toContain("a\\u001b[2Jb\\nc");
   });

@@ -5,6 +5,7 @@
 import { Writable } from "node:stream";
 import { destination, pino } from "pino";
 import type { ChildLoggerOptions, DestinationStream, Logger } from "pino";
+import { printable } from "@trunkline/model";
 import type { Clock, ServiceLog } from "@trunkline/ports";
 import type { ServiceConfig } from "../config-schema.ts";
 import { entriesOf, textWithoutSecrets, withoutSecrets } from "./without-secrets.ts";
@@ -12,20 +13,19 @@ import { entriesOf, textWithoutSecrets, withoutSecrets } from "./without-secrets
 function prettyLine(json: string): string {
   const { level, time, msg, err, pid: _pid, ...fields } = JSON.parse(json) as Readonly<Record<string, unknown>>;
   const clock = typeof time === "string" ? time.slice("2026-01-01T".length, -1) : "";
-  const pairs = Object.entries(fields).map(([key, value]) => `${key}=${textOf(value)}`);
+  const pairs = Object.entries(fields).map(([key, value]) => `${printable(key)}=${textOf(value)}`);
   const head = [clock, String(level).toUpperCase().padEnd(longestLevel), textOf(msg ?? ""), ...pairs]
     .join(" ")
     .trimEnd();
   const stack = (err as { readonly stack?: unknown } | undefined)?.stack;
-  return typeof stack === "string" ? `${head}\n  ${stack.replaceAll("\n", "\n  ")}` : head;
+  return typeof stack === "string" ? [head, ...stack.split("\n").map(printable)].join("\n  ") : head;
 }
 
 const longestLevel = "ERROR".length;
 
 /** Escapes control characters, so that logged text cannot control the terminal. */
 function textOf(value: unknown): string {
-  const text = typeof value === "string" ? value : JSON.stringify(value);
-  return text.replaceAll(/\p{Cc}/gu, (letter) => JSON.stringify(letter).slice(1, -1));
+  return printable(typeof value === "string" ? value : JSON.stringify(value));
 }
 
 export interface LoggerOptions extends Partial<ServiceConfig["log"]> {
@@ -58,6 +58,8 @@ export function createLogger(options: LoggerOptions): Logger {
       // Fastify logs requests and replies under these names. Headers and bodies are not logged.
       serializers: { req: requestFields, res: replyFields, err: (error: unknown) => error },
       hooks: {
+        // JSON leaves C1 and the characters that change the direction of text as they are. Their escapes have the same value.
+        streamWrite: (line) => `${printable(line.trimEnd())}\n`,
         logMethod(args, method) {
           const [first, ...others] = args as readonly unknown[];
           const message = first instanceof Error && others.length === 0 ? [first.message] : others;

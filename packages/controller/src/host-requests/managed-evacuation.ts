@@ -1,7 +1,7 @@
 /** Completes the evacuation of a Proxmox node: the containers that stay, and advice for guests that prefer the node. */
 import { indexFabric, managedNicChecks } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
-import { holdsMemory, listText } from "@trunkline/model";
+import { commandLine, holdsMemory, listText } from "@trunkline/model";
 import type {
   EvacuatedVm,
   Evacuation,
@@ -88,7 +88,7 @@ function maintenanceAdvice(index: FabricIndex, reading: ManagerReading, host: Ho
   if (problems.length > 0)
     return `HA leaves its preferred node only in Proxmox's own maintenance mode, which is not proven safe: ${problems.join("; ")}`;
   const targets = listText([...new Set(guests.flatMap((vm) => choicesOfHa(reading, vm)))].toSorted(), "or");
-  return `let HA move its guests to ${targets}, where their checks pass: ha-manager crm-command node-maintenance enable ${host}`;
+  return `let HA move its guests to ${targets}, where their checks pass: ${commandLine`ha-manager crm-command node-maintenance enable ${host}`}`;
 }
 
 /** Returns the nodes among which HA chooses when the guest has to leave. */

@@ -146,7 +146,7 @@ class SshStream extends Duplex {
       isRefusal ? "libvirt.auth" : "libvirt.transport",
       `No ssh connection to ${this.#host}: ${what}.`,
       {
-        hint: `Try: ssh -o BatchMode=yes ${this.#host} virt-ssh-helper qemu:///system`,
+        hint: `Try: ssh -o BatchMode=yes ${quoted(this.#host)} virt-ssh-helper qemu:///system`,
       },
     );
   }

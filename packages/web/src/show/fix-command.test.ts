@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { commandLine } from "@trunkline/model";
 import { commandsIn } from "./fix-command.ts";
 
 it("only commands are offered for copying", () => {
@@ -34,3 +35,14 @@ it("the remark that a command is temporary stays with this command", () => {
     { where: "on ada", command: "ip link set dev br0 mtu 9000\n: 'temporary, until the next boot'" },
   ]);
 });
+
+it.each(["a; on h2: ls evil; on h3: ls b", "it's; on h2: ls evil; on h3: ls b"])(
+  "the name %j stays inside its command",
+  (name) => {
+    const command = commandLine`virsh edit ${name}`;
+    expect(commandsIn(`on h1: ${command}; on h2: ls /`)).toEqual([
+      { where: "on h1", command },
+      { where: "on h2", command: "ls /" },
+    ]);
+  },
+);

@@ -10,10 +10,14 @@ export interface FixCommand {
   readonly command: string;
 }
 
+/** Splits at "; ", but not inside quotes, where the rest of a name would become a command. */
+const stepsOf = (fix: string): readonly string[] =>
+  [...`${fix}; `.matchAll(/((?:\\'|(?<![a-z])'[^']*'|.)*?); /gs)].map(([, step = ""]) => step);
+
 /** @returns the commands for each device. Empty: the fix is advice in words, or mixes words and commands. */
 export function commandsIn(fix: string): readonly FixCommand[] {
   const found: { readonly where: string; readonly isSwitch: boolean; readonly lines: string[] }[] = [];
-  for (const line of fix.split("; ")) {
+  for (const line of stepsOf(fix)) {
     const last = found.at(-1);
     const device = switchLine.exec(line)?.[1];
     const [, where = last?.isSwitch === false ? last.where : "", command = ""] = shellLine.exec(line) ?? [];

@@ -53,7 +53,12 @@ async function nodeVerdicts(
   const listed = await api.get("/cluster/resources", resources, signal, { type: "node" });
   if (!listed.some(({ type, node, hastate }) => type === "node" && node === target && hastate === "maintenance"))
     return [];
-  return [block(`${target} is in maintenance`, `on a node: ha-manager crm-command node-maintenance disable ${target}`)];
+  return [
+    block(
+      `${target} is in maintenance`,
+      `on a node: ${commandLine`ha-manager crm-command node-maintenance disable ${target}`}`,
+    ),
+  ];
 }
 
 /** Returns why the HA manager would move more guests than the caller has checked. */
