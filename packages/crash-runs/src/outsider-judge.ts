@@ -128,7 +128,7 @@ export class OutsiderJudge {
     for (const alarm of alarms) {
       const vms = this.#vmsOf(alarm);
       const isFalse =
-        alarm.kind === "vm-down"
+        downKinds.has(alarm.kind) && alarm.severity === "critical"
           ? vms.every((id) => isDue(this.#troubleMs.get(id)) || !this.#troubleMs.has(id))
           : doublingKinds.has(alarm.kind) && !vms.some((id) => this.#suspects.has(id));
       if (isFalse) this.#violate("false-alarm", `${alarm.kind}: ${alarm.title}`);
@@ -261,7 +261,8 @@ export class OutsiderJudge {
   }
 }
 
-const doublingKinds: ReadonlySet<string> = new Set(["vm-runs-twice", "disk-two-writers"]);
+const downKinds: ReadonlySet<string> = new Set(["vm-down", "vm-crashed"]);
+const doublingKinds: ReadonlySet<string> = new Set(["vm-runs-twice", "vm-ran-twice", "disk-two-writers"]);
 
 const keyOf = (vm: VmId, { name }: Host): string => `${vm} ${name}`;
 
