@@ -221,12 +221,22 @@ class Site {
       );
     await this.#pass(random.next() * 150_000);
     if (random.next() < 0.5) await this.#requestStart(this.#oneOf(cluster.vms).id);
+    if (host.power === "on" || random.next() < 0.6) return;
+    // A script on the host starts its old definitions at boot.
+    cluster.supply(name).turnOn();
+    while (!host.answers) await this.#pass(1_000).then(() => cluster.supply(name).turnOn());
+    for (const id of [...host.definitions.keys()].filter((vm) => !host.copies.has(vm))) {
+      this.#judge.tampered.add(id);
+      this.#logRefusal(cluster.outsider.start(id, name));
+    }
+    await this.#watch();
   }
 
   async #shutDown(host: Host, offAfterMs: number): Promise<void> {
     const { cluster, random, run } = this.#stage;
     const guests = random.next() < (host.resumesGuests ? 0.7 : 0.2) ? "save" : "shutdown";
     run.log(`${host.name} stops its guests by ${guests}`);
+    for (const { vm } of host.copies.values()) if (random.next() < 0.1) cluster.hangGuest(host.name, vm.id);
     cluster.outsider.shutDownHost(host.name, { guests, offAfterMs });
     while (host.power === "on") await this.#pass(1_000);
     run.log(`${host.name} is off`);

@@ -3,7 +3,7 @@
  * these starts and stops as violations. Actions on a VM that does not run on the given host do nothing.
  */
 import { vmId } from "@trunkline/model";
-import type { Ending, Host } from "../host/host.ts";
+import type { Copy, Ending, Host } from "../host/host.ts";
 import type { PowerSupply } from "../host/power-supply.ts";
 import type { Vm } from "../host/vm.ts";
 import { pace } from "../limits.ts";
@@ -75,7 +75,7 @@ export class Outsider {
     this.#end(vm, name, "saved", { reason: "saved" });
   }
 
-  /** Like `poweroff` with libvirt-guests. VMs that are still active at the end lose their power. */
+  /** Like `poweroff` with libvirt-guests. Paused and hung guests ignore the request, and lose their power. */
   shutDownHost(name: string, { guests = "shutdown", offAfterMs = pace.afterGuestsMs }: HostShutdown = {}): void {
     const host = this.#cluster.host(name);
     if (host.power !== "on") return;
@@ -89,7 +89,7 @@ export class Outsider {
     after(pace.guestShutdownMs, () => {
       for (const id of ids)
         if (guests === "save") this.save(id, name);
-        else if (host.copies.get(id)?.power === "running") this.shutDownGuest(id, name);
+        else if (isListening(host.copies.get(id))) this.shutDownGuest(id, name);
     });
     after(pace.guestShutdownMs + offAfterMs, () => host.turnOff("off", `${name} was shut down`));
   }
@@ -141,5 +141,7 @@ function define(host: Host, vm: Vm): string | undefined {
   host.emit({ kind: "changed", vm: vm.id });
   return undefined;
 }
+
+const isListening = (copy: Copy | undefined): boolean => copy?.power === "running" && !copy.isHung;
 
 const noAnswer = "libvirt does not answer";
