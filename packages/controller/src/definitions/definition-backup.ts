@@ -30,7 +30,7 @@ import { Signal } from "../concurrency/signal.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
 
 const limits = {
-  /** Interval between attempts to read definitions until the first VM is observed. */
+  /** Interval between attempts to read definitions until the first VM is observed, and while a first read fails. */
   definitionFirstMs: 5_000,
   /** Delay between an event and the next read. The snapshot shows the VM's new host by then. */
   definitionEventMs: 1_000,
@@ -107,7 +107,8 @@ export class DefinitionBackup {
       } catch (error) {
         if (!signal.aborted) onFailure(`could not store copies of VM definitions: ${messageOf(error)}`);
       }
-      const pauseMs = current.vms.length === 0 ? limits.definitionFirstMs : controllerLimits.definitionRoundMs;
+      const isUnprotected = current.vms.some(({ id }) => this.#silent.has(id) && this.#entries?.has(id) !== true);
+      const pauseMs = current.vms.length === 0 || isUnprotected ? limits.definitionFirstMs : controllerLimits.definitionRoundMs;
       if (events === this.#events) await this.#sleep(pauseMs, signal);
       if (events !== this.#events)
         await this.#world.clock.sleep(limits.definitionEventMs, signal).catch(() => undefined);
@@ -201,6 +202,8 @@ export class DefinitionBackup {
     const up = upAmong(hosts);
     await this.#findSilentChanges({ hosts, vms }, signal);
     const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
+    // The definition of a copy that a broken migration has left paused on its source is never read again.
+    const usable = new Set(vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])));
     const areAllUp = hosts.every(({ name }) => up.has(name));
     const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
     const stopped = grouped(
@@ -221,12 +224,13 @@ export class DefinitionBackup {
       if (isLastSeen || !up.has(host)) return false;
       // A stopped copy replaces the record of another host only if it is provably newer: a silent or failed host may
       // have had the newest one.
-      const home = entries.get(id)?.host ?? host;
       const failed = this.#lostWith(id);
+      const home = entries.get(id)?.host ?? failed ?? host;
       const isLeft = stopped.get(id)?.length === 1 && !this.#outdated.has(`${id} ${host}`);
       const isProven = areAllUp && !copies.has(`${id} ${home}`) && (failed === undefined ? isLeft : failed === host);
       const isNewest = home === host || isProven;
-      if (power === "shutoff" && (active.has(id) || !isNewest)) return false;
+      const isElsewhere = (entries.get(id)?.host === host ? usable : active).has(id);
+      if (power === "shutoff" && (isElsewhere || !isNewest)) return false;
       return this.#isDue(id, host, entries.get(id), now);
     });
     const read = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>

@@ -12,6 +12,8 @@ import { ran } from "./stops.ts";
 
 const limits = {
   starterPollMs: 60_000,
+  /** Pause after a failed read of a host that has never answered. */
+  starterRetryMs: 10_000,
 } as const;
 
 type StarterOptions = Pick<FailoverOptions, "world" | "intents" | "snapshot" | "config">;
@@ -48,6 +50,8 @@ export class HostStarters {
     if (read?.known === true && JSON.stringify(read.value) !== JSON.stringify(intents.starters.get(host)?.found))
       await intents.starters.put({ host, found: read.value });
     this.#problems.set(host, read?.known === false ? read.why : null);
+    if (read?.known === false && intents.starters.get(host) === undefined)
+      this.#rounds.repeatFor(host, limits.starterRetryMs);
   }
 
   /**
