@@ -13,6 +13,8 @@ export type Token = {
   readonly kind: TokenKind;
   readonly text: string;
   readonly line: number;
+  /** The text is part of a template literal, and an expression follows it. */
+  readonly opensInsertion?: true;
 };
 
 /** Returns all tokens, including comments. */
@@ -22,8 +24,8 @@ export function scan(source: string): readonly Token[] {
   let line = 1;
   let at = 0;
 
-  const take = (kind: TokenKind, end: number, text = source.slice(at, end)): void => {
-    tokens.push({ kind, text, line });
+  const take = (kind: TokenKind, end: number, text = source.slice(at, end), opensInsertion = false): void => {
+    tokens.push({ kind, text, line, ...(opensInsertion && { opensInsertion }) });
     line += source.slice(at, end).split("\n").length - 1;
     at = end;
   };
@@ -32,7 +34,7 @@ export function scan(source: string): readonly Token[] {
     const opensExpression = source.startsWith("${", end);
     const text = source.slice(at + 1, end);
     if (opensExpression) templates.push(0);
-    take("string", end + (opensExpression ? 2 : 1), text);
+    take("string", end + (opensExpression ? 2 : 1), text, opensExpression);
   };
 
   while (at < source.length) {
