@@ -57,7 +57,11 @@ class Run {
   async toEnd(): Promise<CrashRun> {
     return await this.#run.toEnd(this.#cluster, {
       prepare: async ({ intents }) => {
-        for (const { name } of this.#cluster.hosts) await intents.putHostRecord(provenRecord(name, longAgo));
+        for (const record of this.#cluster.hosts.map(({ name }) => provenRecord(name, longAgo))) {
+          await intents.putHostRecord(record);
+          // A later write of another part of the record is no change of the standby.
+          this.#newStandbyOf(record);
+        }
       },
       lead: async (store, onSuccessor) => await this.#lead(store, onSuccessor),
     });
