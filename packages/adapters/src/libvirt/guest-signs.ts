@@ -1,6 +1,6 @@
 import { callCounted, domByUuid, parseDomain, remoteErrorCode, statsFlags, statsGroups } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
-import { messageOf, TrunklineError } from "@trunkline/model";
+import { commandLine, messageOf, TrunklineError } from "@trunkline/model";
 import type { GuestSigns, HostName, VmId } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
 import { ioBytesOf } from "./guest-io.ts";
@@ -34,7 +34,7 @@ export async function resetVm(connection: Connection, host: HostName, vm: VmId, 
       "host.failed",
       `a reset would stop ${name} on ${host}, because its on_reboot is ${onReboot}`,
       {
-        hint: `Set <on_reboot>restart</on_reboot> with: virsh edit ${name}. Then stop and start the VM.`,
+        hint: `Set <on_reboot>restart</on_reboot> with: ${commandLine`virsh edit ${name}`}. Then stop and start the VM.`,
       },
     );
   await connection.call("domainReset", { dom, flags: 0 }, { signal });

@@ -1,6 +1,6 @@
 import { readProcessors } from "@trunkline/controller";
 import { unknown } from "@trunkline/migration";
-import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
+import { commandLine, countText, isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostFacts, HostName, InventoryHost } from "@trunkline/model";
 import type { HostDiagnostics, Hypervisor, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
@@ -150,7 +150,7 @@ async function libvirtFinding(
       message: `${versions}, ${countText(facts.vms.length, "VM")}`,
     };
   } catch (error) {
-    const test = `test the connection with: virsh -c '${uri}' list`;
+    const test = `test the connection with: ${commandLine`virsh -c ${uri} list`}`;
     return {
       ...about,
       state: "missing",

@@ -1,4 +1,5 @@
 /** Checks the sanlock leases of hosts that were prepared for failover. Other hosts have no finding. */
+import { commandLine } from "@trunkline/model";
 import { leaseConditionsOf, readLease } from "@trunkline/controller";
 import type { LeaseReading } from "@trunkline/controller";
 import type { World } from "@trunkline/ports";
@@ -31,7 +32,13 @@ function findingOf({ own }: LeaseReading, all: readonly LeaseReading[]): Finding
     (blind.length > 0 ? `${blind.join(", ")} cannot see its lease, so ${path} may be other storage there` : undefined);
   if (message !== undefined) {
     const consequence = `without a power control, the VMs of ${host} restart only after a person has confirmed that it is off`;
-    return { ...about, state: "missing", message, consequence, fix: `trunkline failover prepare ${host} --dry-run` };
+    return {
+      ...about,
+      state: "missing",
+      message,
+      consequence,
+      fix: commandLine`trunkline failover prepare ${host} --dry-run`,
+    };
   }
   if (warnings.length === 0)
     return { ...about, state: "ok", message: `its lease in ${path} would prove within ${withinS} s that it is off` };

@@ -1,5 +1,5 @@
 /** Tests the login and the rights of each added cluster of Proxmox VE or vSphere. */
-import { hintOf, messageOf } from "@trunkline/model";
+import { commandLine, hintOf, messageOf } from "@trunkline/model";
 import type { Managers } from "@trunkline/ports";
 import type { Finding, Question } from "./finding.ts";
 
@@ -27,7 +27,7 @@ async function findingOf(
     return { ...about, state: "ok", message: `${access.url} accepts the login` };
   } catch (error) {
     const consequence = "the data of its hosts and VMs is old or missing";
-    const fix = hintOf(error) ?? `test it with: trunkline manager test ${name}`;
+    const fix = hintOf(error) ?? `test it with: ${commandLine`trunkline manager test ${name}`}`;
     return { ...about, state: signal.aborted ? "unknown" : "missing", message: messageOf(error), consequence, fix };
   }
 }

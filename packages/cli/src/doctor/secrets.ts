@@ -44,7 +44,7 @@ function filesFinding(files: readonly string[], reader: Reader | undefined): Fin
         state: "missing",
         message: `the user of the service cannot read ${closed.join(", ")}`,
         consequence: "functions that need this file do not work",
-        fix: `${commandLine(["chgrp", String(reader.gid), ...closed])} && ${commandLine(["chmod", "g+r", ...closed])}`,
+        fix: `${commandLine`chgrp ${String(reader.gid)} ${closed}`} && ${commandLine`chmod g+r ${closed}`}`,
       };
     const open = files.filter((file) => (statSync(file).mode & 0o007) !== 0);
     if (open.length === 0) return { ...about, state: "ok", message: files.join(", ") };
@@ -53,7 +53,7 @@ function filesFinding(files: readonly string[], reader: Reader | undefined): Fin
       state: "degraded",
       message: `every user of this machine can read ${open.join(", ")}`,
       consequence: "other users could impersonate the controller",
-      fix: commandLine(["chmod", "o=", ...open]),
+      fix: commandLine`chmod o= ${open}`,
     };
   } catch (error) {
     const consequence = "functions that need this file do not work";

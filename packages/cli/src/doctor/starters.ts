@@ -41,10 +41,7 @@ async function findingsOf(world: Hosts, { host, vms }: Host, signal: AbortSignal
 
 function savedFinding(host: HostName, vm: string, starters: readonly VmStarter[]): Finding {
   const names = starters.map(({ name }) => name);
-  const [start, discard] = [
-    commandLine(["trunkline", "vm", "start", vm]),
-    commandLine(["virsh", "managedsave-remove", vm]),
-  ];
+  const [start, discard] = [commandLine`trunkline vm start ${vm}`, commandLine`virsh managedsave-remove ${vm}`];
   return {
     area: "hosts",
     name: `${host} saved memory`,

@@ -48,7 +48,7 @@ async function folderFinding(folder: string): Promise<Finding> {
     state: "degraded",
     message: `${folder} is open to other users (mode ${(mode & 0o777).toString(8)})`,
     consequence: "they can read the history of migrations and the hashes of passwords and tokens",
-    fix: `chmod 700 ${folder}`,
+    fix: commandLine`chmod 700 ${folder}`,
   };
 }
 

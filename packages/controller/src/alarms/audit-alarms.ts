@@ -27,14 +27,12 @@ export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: Audi
   ];
 }
 
-const trunkline = (...words: readonly string[]): string => commandLine(["trunkline", ...words]);
-
 const thenCheck = "Then stop the other one, and check the file systems on the disk before you trust them";
 
 /** Advises to pause, because nothing proves which copy has the wanted data, and a pause can be undone. */
 function runsTwice({ vm, name, hosts, firstHost }: DoubledVm): Untitled {
   const later = hosts.filter((host) => host !== firstHost);
-  const pause = commandLine(["virsh", "suspend", vm]);
+  const pause = commandLine`virsh suspend ${vm}`;
   const first =
     firstHost === undefined
       ? `Pause all copies but one at once, each on its host: ${pause}`
@@ -52,7 +50,7 @@ function runsTwice({ vm, name, hosts, firstHost }: DoubledVm): Untitled {
 function twoWriters(shared: SharedDisk): Untitled {
   const { image, writers, isProven } = shared;
   const names = listText(writers.map(({ name, host }) => `${name} on ${host}`));
-  const pauses = writers.slice(0, 2).map(({ vm, host }) => `on ${host}: ${commandLine(["virsh", "suspend", vm])}`);
+  const pauses = writers.slice(0, 2).map(({ vm, host }) => `on ${host}: ${commandLine`virsh suspend ${vm}`}`);
   const shareable = "A disk for a cluster file system needs <shareable/> in every definition";
   return {
     ...(isProven ? critical : warning)("disk-two-writers", `${keyOfShared(shared)}${isProven ? "" : " unproven"}`),
@@ -68,7 +66,7 @@ function twoWriters(shared: SharedDisk): Untitled {
 function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untitled[] {
   const { vm, name, host, cause, since, isMissing, crashes } = down;
   const about = { since, vm, host, vms: [name] };
-  const start = `Start it${isMissing ? " from its stored definition" : ""} with: ${trunkline("vm", "start", name)}. Or accept that it is off with: ${trunkline("failover", "cancel", name)}`;
+  const start = `Start it${isMissing ? " from its stored definition" : ""} with: ${commandLine`trunkline vm start ${name}`}. Or accept that it is off with: ${commandLine`trunkline failover cancel ${name}`}`;
   const next = restart === undefined ? start : `It waits for its restart: ${restart.why ?? "it is starting"}`;
   const alarm = (title: string, why: string): readonly Untitled[] => [
     { ...critical("vm-down", vm), title, why, ...about },
@@ -95,7 +93,7 @@ function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untit
     case "migration":
       return alarm(
         `${name} is paused on ${host} by a migration that has broken`,
-        `the paused copy may be older than its disks, so do not resume it before you have read: ${trunkline("migration", "list")}`,
+        "the paused copy may be older than its disks, so do not resume it before you know where the VM ran last. Find the migration with: trunkline migration list",
       );
     case "lost-definition":
       return [
@@ -112,7 +110,7 @@ function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untit
 function ranTwice({ id, name, host, endedCopy }: LastSeenVm): readonly Untitled[] {
   if (endedCopy === undefined) return [];
   const title = `${name} ran twice, so Trunkline ended the stale copy on ${endedCopy.host}`;
-  const why = `the VM had been restarted on another host, and both copies may have written to its disks. Check its file systems, and what started it on ${endedCopy.host}. Then end this alarm with: ${trunkline("failover", "cancel", name)}`;
+  const why = `the VM had been restarted on another host, and both copies may have written to its disks. Check its file systems, and what started it on ${endedCopy.host}. Then end this alarm with: ${commandLine`trunkline failover cancel ${name}`}`;
   return [{ ...critical("vm-ran-twice", id), title, why, since: endedCopy.at, vm: id, host, vms: [name] }];
 }
 

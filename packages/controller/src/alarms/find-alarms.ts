@@ -239,7 +239,7 @@ function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] 
   return [...newest].flatMap(([of, { request, state, changedAt }]): readonly Untitled[] => {
     const { id, vm, vmName, disk, to, host } = request;
     const about = { since: changedAt, vm, host };
-    const more = commandLine(["trunkline", "migration", "show", id]);
+    const more = commandLine`trunkline migration show ${id}`;
     const isUp = snapshot.hosts.some(({ name, reach }) => name === host && reach.kind === "up");
     if (state.phase === "unsettled" && isUp) {
       const title = `it is unknown which image of its disk ${disk} ${vmName} must use`;
@@ -268,7 +268,7 @@ function failedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
   return run.hosts.flatMap(({ host, phase, why, since }) => {
     if (phase !== "failed") return [];
     const title = `the update of ${host} failed, and the host accepts no VMs`;
-    const next = `after a repair, continue with: ${commandLine(["trunkline", "host", "update", "continue"])}`;
+    const next = `after a repair, continue with: ${commandLine`trunkline host update continue`}`;
     return [{ ...warning("update-failed", host), title, why: `${why ?? "reason unknown"}; ${next}`, since, host }];
   });
 }
@@ -352,7 +352,7 @@ function stoppedByDisk({ vm, vmName, host, target, reason, storage = "the storag
       why: "every write of the guest fails if its Ceph user lacks the capability mon 'profile rbd'. Add it with ceph auth caps, then restart the VM",
       ...about,
     };
-  const resume = `then continue the VM on ${host}: ${commandLine(["virsh", "resume", vmName])}`;
+  const resume = `then continue the VM on ${host}: ${commandLine`virsh resume ${vmName}`}`;
   return reason === "no-space"
     ? {
         ...critical("storage-full", `${vm} ${target}`),
@@ -426,7 +426,7 @@ function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart)
 const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({
   ...warning("autostart-lost", id),
   title: `${name} no longer starts with ${host}, which has left the inventory`,
-  why: `automatic failover had taken its autostart over. If ${host} still has the only copy of the VM, run there: ${commandLine(["virsh", "autostart", name])}. End this alarm with: ${commandLine(["trunkline", "failover", "cancel", name])}`,
+  why: `automatic failover had taken its autostart over. If ${host} still has the only copy of the VM, run there: ${commandLine`virsh autostart ${name}`}. End this alarm with: ${commandLine`trunkline failover cancel ${name}`}`,
   since: null,
 });
 
@@ -439,14 +439,13 @@ function definedTwice(
     otherDisks.length === 0
       ? []
       : [`these disks may differ from the disks of ${name} on ${place}: ${otherDisks.join(", ")}`];
-  const virsh = (...words: readonly string[]): string => commandLine(["virsh", ...words]);
   const next = isAutostarted
-    ? `${host} would start ${name} at boot, so that the VM would run twice. Prevent this on ${host}: ${virsh("autostart", "--disable", name)}`
+    ? `${host} would start ${name} at boot, so that the VM would run twice. Prevent this on ${host}: ${commandLine`virsh autostart --disable ${name}`}`
     : hasSavedMemory
       ? `${host} has saved memory of ${name}. A start there, also by libvirt-guests at boot, would resume it on disks that have changed since. Do not start the VM there before that memory is discarded`
       : isTransient
         ? `${host} has the only stored definition, as after a migration without --persistent. Keep it until you have defined the VM on ${place}`
-        : `compare the definitions before you remove one: ${virsh("dumpxml", "--inactive", name)}`;
+        : `compare the definitions before you remove one: ${commandLine`virsh dumpxml --inactive ${name}`}`;
   return {
     ...(isAutostarted || hasSavedMemory ? critical : warning)("vm-defined-twice", `${vm} ${host}`),
     title: `${name} belongs to ${place}, but ${host} also has a definition of the VM`,

@@ -1,4 +1,5 @@
 import type { DiskMoveState } from "@trunkline/migration";
+import { commandLine } from "@trunkline/model";
 import type { BackedUpDisk, BackedUpVm, VmId } from "@trunkline/model";
 import type { JournalDiskMove, Store } from "@trunkline/ports";
 import { nameOf } from "../facts/disk-identity.ts";
@@ -25,7 +26,7 @@ function judged(disk: BackedUpDisk, { request: { id, disk: target, plan }, state
   const path = image && (image.path ?? nameOf(image.backing));
   if (path === plan.from.path && (newest === "old" || newest === "equal")) return { ...disk, doubt: undefined };
   if (path === plan.to.path && newest === "new") return disk;
-  const doubt = `a disk move has not ended, so either image of the disk ${target} may be the newest one (trunkline migration show ${id})`;
+  const doubt = `a disk move has not ended, so either image of the disk ${target} may be the newest one (${commandLine`trunkline migration show ${id}`})`;
   return { ...disk, doubt };
 }
 
@@ -37,7 +38,7 @@ export async function whyDisksMoving(disks: Store["disks"], vm: VmId): Promise<s
   });
   return open === undefined
     ? null
-    : `a disk move has not ended, so the host may have an old definition (trunkline migration show ${open.request.id})`;
+    : `a disk move has not ended, so the host may have an old definition (${commandLine`trunkline migration show ${open.request.id}`})`;
 }
 
 const newestOf = (state: DiskMoveState): "old" | "equal" | "either" | "new" | undefined =>

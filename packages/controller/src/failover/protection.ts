@@ -1,4 +1,5 @@
 /** Describes what would prove that a host is off, how long that takes, and what is missing. Pure. */
+import { commandLine } from "@trunkline/model";
 import type { HostLease, HostName, HostProtection } from "@trunkline/model";
 import { fenceAfterMs, whyNoReset } from "@trunkline/scheduler";
 import { failoverLimits } from "./limits.ts";
@@ -76,7 +77,7 @@ function whyInvalid(lease: HostLease, leases: readonly HostLease[]): string | un
   if (lease.problem !== null) {
     const twin = leases.find(({ host, number }) => host !== lease.host && number === lease.number);
     if (twin === undefined || lease.generation > 0) return lease.problem;
-    return `${twin.host} has the same host number ${lease.number}. Run: trunkline failover prepare ${lease.host}`;
+    return `${twin.host} has the same host number ${lease.number}. Run: ${commandLine`trunkline failover prepare ${lease.host}`}`;
   }
   const hasWitness = leases.some(({ host, generation }) => host !== lease.host && generation > 0);
   return hasWitness ? undefined : "no other host has a lease, so no host could report its lease as dead";
@@ -86,6 +87,6 @@ const warningsOf = ({ host, warnings = [], watchdogTriedAt }: HostLease): readon
   watchdogTriedAt === undefined
     ? [
         ...warnings,
-        `its watchdog was never tried. In maintenance, run: trunkline failover prepare --try-watchdog ${host}`,
+        `its watchdog was never tried. In maintenance, run: ${commandLine`trunkline failover prepare --try-watchdog ${host}`}`,
       ]
     : warnings;

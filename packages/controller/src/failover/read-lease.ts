@@ -1,4 +1,5 @@
 /** Judges what sanlock on a host reports: whether the host's lease would prove that the host is off, and when. */
+import { commandLine } from "@trunkline/model";
 import type { HostLease, HostName } from "@trunkline/model";
 import { softdog } from "@trunkline/ports";
 import type { LeaseManager, LeaseStatus } from "@trunkline/ports";
@@ -104,5 +105,5 @@ function watchdogTimeOf(
     return "its software watchdog has the option soft_noboot, so it does not reset the host";
   const reset = resetTimeOf(watchdogs, trial);
   if (typeof reset === "number" || trial?.outcome === "running") return reset;
-  return `${reset}. To measure it, run in maintenance: trunkline failover prepare --try-watchdog ${host}`;
+  return `${reset}. To measure it, run in maintenance: ${commandLine`trunkline failover prepare --try-watchdog ${host}`}`;
 }

@@ -28,7 +28,7 @@ export function whyWaitAfterShutdown(restart: VmRestart, vm: LastSeenVm, facts: 
   const failure = failures.find(({ host }) => host === restart.from);
   const isWanted = restart.isRetried === true || failure?.proof?.by === "person";
   if (vm.power !== "shutoff" || failure === undefined || isWanted) return null;
-  const now = `Start it now with: ${commandLine(["trunkline", "failover", "retry", restart.name])}`;
+  const now = `Start it now with: ${commandLine`trunkline failover retry ${restart.name}`}`;
   const expected = snapshot.hosts.filter(({ name }) => !isOffByOrder(name));
   const down = expected.filter(({ reach }) => reach.kind === "unreachable").length;
   if (down >= 2 && down * 2 >= expected.length)

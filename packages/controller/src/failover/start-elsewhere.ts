@@ -47,7 +47,7 @@ export async function whyHeld(
 const noDefinition = "the controller has no copy of the VM's definition";
 
 export function unverifiedText(name: string): string {
-  const command = (verb: string): string => commandLine(["trunkline", "failover", verb, name]);
+  const command = (verb: string): string => commandLine`trunkline failover ${verb} ${name}`;
   return `the VM ran according to an old record, but may have been shut down since. Start it with: ${command("retry")}. Or leave it off with: ${command("cancel")}`;
 }
 
@@ -165,7 +165,7 @@ export async function whyNotRestart(
 }
 
 const missingText = ({ host, name }: LastSeenVm): string =>
-  `${host} no longer has the VM, so the VM may have been deleted or moved. Otherwise, start it from its stored definition with: ${commandLine(["trunkline", "vm", "start", name])}`;
+  `${host} no longer has the VM, so the VM may have been deleted or moved. Otherwise, start it from its stored definition with: ${commandLine`trunkline vm start ${name}`}`;
 
 /**
  * A VM that was migrating to the failed host may not have arrived, so the definition must be the newest for both hosts.

@@ -453,7 +453,7 @@ export class VmRestarts {
     const known = this.#held.get(restart.vm);
     if (known !== undefined && nowMs - known.atMs < failoverLimits.failureCooldownMs) return known.why;
     const text = await whyHeld(this.#options, restart);
-    const retry = commandLine(["trunkline", "failover", "retry", restart.name, "--despite-autostart"]);
+    const retry = commandLine`trunkline failover retry ${restart.name} --despite-autostart`;
     const back = `${text ?? ""}. The VM starts when ${restart.from} is back`;
     const why =
       text?.startsWith(duplicateRisk(restart.from)) === true

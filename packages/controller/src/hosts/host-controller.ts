@@ -1,4 +1,4 @@
-import { countText, TrunklineError, hostName } from "@trunkline/model";
+import { commandLine, countText, hostName, TrunklineError } from "@trunkline/model";
 import type { HostName, HostObservation, HostProfile, InventoryHost, Snapshot } from "@trunkline/model";
 import type { HostIdentity, Store, World, ServiceLog } from "@trunkline/ports";
 import { isSameDaemon, parseHost } from "@trunkline/config";
@@ -110,7 +110,7 @@ export class HostController {
         }
         const remedy = world.declared.has(host.name)
           ? "Remove one of the two entries from the inventory"
-          : `Remove it with: trunkline host remove ${host.name}`;
+          : `Remove it with: ${commandLine`trunkline host remove ${host.name}`}`;
         log.warn(`${host.name} is ignored, because it is the same host as ${first.name}. ${remedy}`);
         await world.detach(host.name);
         break;

@@ -104,7 +104,7 @@ function blindText({ host }: PeerPings, blind: readonly PingResult[]): string {
 }
 
 const addressFix = (host: HostName): string =>
-  `with: ${commandLine(["trunkline", "host", "set", host, "--migration-address", "IP"])}, or as migration.address in an inventory file`;
+  `with: ${commandLine`trunkline host set ${host} --migration-address IP`}, or as migration.address in an inventory file`;
 
 const sendersOf = (results: readonly PingResult[]): readonly HostName[] => [
   ...new Set(results.map(({ from }) => from)),

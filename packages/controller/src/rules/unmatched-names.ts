@@ -77,10 +77,15 @@ function inRule(rule: Rule, { hasHost, hasVm, hasVmNamed, nameOf }: Existing): U
     ...patterns.filter(hasVmNamed),
     ...(lostVms.length === 0 ? [] : ["VM"]),
   ];
-  const places = hosts.length === 0 ? [] : ["--host", ...new Set(hosts.map((host) => (hasHost(host) ? host : "HOST")))];
-  const flags = [...(level === "should" ? ["--should"] : []), ...(per === "domain" ? ["--domains"] : [])];
-  const replace = commandLine(["trunkline", "rule", "add", kind, name, ...members, ...places, ...flags, "--replace"]);
-  const remove = commandLine(["trunkline", "rule", "remove", name]);
+  const places = [...new Set(hosts.map((host) => (hasHost(host) ? host : "HOST")))];
+  const options = {
+    "--host": places,
+    "--should": level === "should",
+    "--domains": per === "domain",
+    "--replace": true,
+  };
+  const replace = commandLine`trunkline rule add ${kind} ${name} ${members} ${options}`;
+  const remove = commandLine`trunkline rule remove ${name}`;
   return {
     place: { kind: "rule", name },
     names: [...lostHosts, ...lostVms],
@@ -94,7 +99,7 @@ function inPool({ name, vms }: ResourcePool, { hasVm }: Existing): UnmatchedName
   if (lost.length === 0) return undefined;
   const names = lost.map((vm) => vm.name);
   // A new VM in the pool may have the name of a lost one.
-  const releases = lost.map(({ id }) => commandLine(["trunkline", "pool", "release", name, id]));
+  const releases = lost.map(({ id }) => commandLine`trunkline pool release ${name} ${id}`);
   const fix = `remove each from the pool: ${releases.join("; ")}`;
   return { place: { kind: "pool", name }, names, problem: matchText("VM", names).join(""), fix };
 }
@@ -133,7 +138,7 @@ function inSetting(
   const names = [...new Set(judged.flatMap(({ unmatched }) => unmatched))];
   if (names.length === 0) return undefined;
   const rest = judged.flatMap(({ entry, unmatched }) => (unmatched.length === 0 ? [entry] : []));
-  const command = commandLine(["trunkline", "setting", "set", path, JSON.stringify(rest)]);
+  const command = commandLine`trunkline setting set ${path} ${JSON.stringify(rest)}`;
   return {
     place: { kind: "setting", name: path },
     names,

@@ -485,7 +485,7 @@ export class VmController implements VmPlane {
     const disk = this.#options.diskMoveOf(vm);
     if (disk !== undefined)
       throw new TrunklineError("vm.busy", `${disk.disk} of ${disk.vmName} is being moved to ${disk.to}`, {
-        hint: `Wait until this ends, or cancel it with: ${commandLine(["trunkline", "migration", "cancel", disk.id])}`,
+        hint: `Wait until this ends, or cancel it with: ${commandLine`trunkline migration cancel ${disk.id}`}`,
       });
     if (this.#busy.has(vm)) throw new TrunklineError("vm.busy", `the VM ${vm} is being started or stopped`);
     this.#busy.add(vm);
@@ -547,7 +547,7 @@ function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm:
     case "runs":
       return answer.sleeps === true
         ? new TrunklineError("vm.running", `${answer.name} sleeps on ${answer.host}, which has its memory`, {
-            hint: `Wake the guest with: ${commandLine(["trunkline", "vm", "resume", answer.name])}`,
+            hint: `Wake the guest with: ${commandLine`trunkline vm resume ${answer.name}`}`,
           })
         : new TrunklineError("vm.running", `${answer.name} already runs on ${answer.host}`);
     case "doubt": {

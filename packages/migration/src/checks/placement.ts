@@ -29,7 +29,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       severity: "block",
       subject,
       message: `${target} already has a ${targetState.power} copy of ${vm.name} (${targetState.reason})`,
-      fix: `first find out which copy is the right one: ${commandLine(["virsh", "domstate", "--reason", vm.name])} on both hosts`,
+      fix: `first find out which copy is the right one: ${commandLine`virsh domstate --reason ${vm.name}`} on both hosts`,
     };
   if (sourceState.reason === "sleeping")
     return {
@@ -37,7 +37,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       severity: "block",
       subject,
       message: `the guest of ${vm.name} sleeps (suspend to memory), so its memory is on ${source} but cannot be migrated`,
-      fix: `wake the guest, then try again: ${commandLine(["trunkline", "vm", "resume", vm.name])}`,
+      fix: `wake the guest, then try again: ${commandLine`trunkline vm resume ${vm.name}`}`,
     };
   const isIdle = sourceState.power === "paused" && !pausesOfJobs.has(sourceState.reason);
   if (sourceState.power !== "running" && !isIdle)
@@ -49,7 +49,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       fix:
         sourceState.power === "shutoff"
           ? "start it first, or move its definition and files: --allow-offline"
-          : `find out why: ${commandLine(["virsh", "domstate", "--reason", vm.name])} on ${source}`,
+          : `find out why: ${commandLine`virsh domstate --reason ${vm.name}`} on ${source}`,
     };
   if (targetState.kind === "unreachable")
     return {
@@ -66,7 +66,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       severity: "warn",
       subject,
       message: `${message}. It is paused because one of its disks reported an error`,
-      fix: `on ${source}: ${commandLine(["virsh", "domblkerror", vm.name])}`,
+      fix: `on ${source}: ${commandLine`virsh domblkerror ${vm.name}`}`,
     };
   return { rule, severity: "pass", subject, message };
 }
@@ -140,7 +140,7 @@ export function identityCollisions(facts: MoveFacts): readonly CheckResult[] {
           severity: "block",
           subject: vm.name,
           message: `${target} already has a ${other.power} VM with the UUID of ${vm.name}, named ${other.name}`,
-          fix: `first find out which copy is the right one: virsh domstate --reason ${vm.id} on both hosts`,
+          fix: `first find out which copy is the right one: ${commandLine`virsh domstate --reason ${vm.id}`} on both hosts`,
         });
       // libvirt refuses a known UUID with another name (`virDomainObjListAddLocked`).
       else if (other.name !== vm.name)
@@ -149,7 +149,7 @@ export function identityCollisions(facts: MoveFacts): readonly CheckResult[] {
           severity: "block",
           subject: vm.name,
           message: `${target} has a stopped definition of ${vm.name} under the name ${other.name}, which libvirt does not replace`,
-          fix: `on ${target}: ${commandLine(["virsh", "domrename", other.name, vm.name])}`,
+          fix: `on ${target}: ${commandLine`virsh domrename ${other.name} ${vm.name}`}`,
         });
       else
         results.push({
@@ -175,7 +175,7 @@ export function identityCollisions(facts: MoveFacts): readonly CheckResult[] {
         severity: "block",
         subject: `${vm.name}/${mac}`,
         message: `${other.name} on ${target} has the same MAC address ${mac}`,
-        fix: `give one of the two NICs another MAC; on ${target}: ${commandLine(["virsh", "edit", other.name])}`,
+        fix: `give one of the two NICs another MAC; on ${target}: ${commandLine`virsh edit ${other.name}`}`,
       });
   }
   if (results.length > 0) return results;
@@ -184,7 +184,7 @@ export function identityCollisions(facts: MoveFacts): readonly CheckResult[] {
 
 /** libvirt renames only stopped VMs with a definition. The UUID makes the new name unique. */
 function renameCommand(other: VmSummary, target: string): string {
-  const rename = commandLine(["virsh", "domrename", other.name, `${other.name}-${other.id}`]);
+  const rename = commandLine`virsh domrename ${other.name} ${`${other.name}-${other.id}`}`;
   return `on ${target}: ${other.power === "shutoff" ? "" : "once the other VM is off: "}${rename}`;
 }
 
@@ -195,7 +195,7 @@ export function noOtherJob({ vm, source, isGuestFrozen }: MoveFacts): CheckResul
       ...known,
       severity: "block",
       message: `the file systems of ${vm.name} are frozen, probably for a backup, which could not thaw them after a migration`,
-      fix: `wait for the backup; if none is running, on ${source}: ${commandLine(["virsh", "domfsthaw", vm.name])}`,
+      fix: `wait for the backup; if none is running, on ${source}: ${commandLine`virsh domfsthaw ${vm.name}`}`,
     };
   if (vm.job === "none" && isGuestFrozen?.known === false)
     return {
@@ -208,6 +208,6 @@ export function noOtherJob({ vm, source, isGuestFrozen }: MoveFacts): CheckResul
     ...known,
     severity: "block",
     message: `libvirt is already running a job for the VM (${vm.jobName ?? vm.job}): wait until it ends, or ask the person who started it`,
-    fix: `on ${source}: ${commandLine(["virsh", "domjobinfo", vm.name])}`,
+    fix: `on ${source}: ${commandLine`virsh domjobinfo ${vm.name}`}`,
   };
 }

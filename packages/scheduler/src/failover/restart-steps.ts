@@ -195,7 +195,7 @@ function givenUp(restart: VmRestart, at: string): VmRestart {
 const cannotRun = (home: RestartStatus["home"]): boolean => home === "off" || home === "answers";
 
 const failoverOffText = ({ name }: VmRestart): string =>
-  `failover is off. Turn it on, or cancel the restart with: ${commandLine(["trunkline", "failover", "cancel", name])}`;
+  `failover is off. Turn it on, or cancel the restart with: ${commandLine`trunkline failover cancel ${name}`}`;
 
 const unprovenText = ({ from }: VmRestart, home: RestartStatus["home"]): string =>
   home === "removed"

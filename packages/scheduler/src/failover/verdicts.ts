@@ -1,5 +1,5 @@
 /** Decides whether the VMs of a failed host would restart without a user. Pure. */
-import { badVerdict, countText, goodVerdict, listText, noFindings, notChecked } from "@trunkline/model";
+import { badVerdict, commandLine, countText, goodVerdict, listText, noFindings, notChecked } from "@trunkline/model";
 import type {
   FailoverAutomation,
   FailoverPlan,
@@ -60,7 +60,7 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
   const [first] = unprotected;
   if (first !== undefined)
     return badVerdict(
-      `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: trunkline failover explain ${first.host}`,
+      `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: ${commandLine`trunkline failover explain ${first.host}`}`,
     );
   const unknown = hostsWithUnknownVms(snapshot);
   if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);

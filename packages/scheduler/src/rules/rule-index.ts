@@ -2,7 +2,7 @@
  * The rules of a cluster and the current or planned place of each VM: which rules apply, which are broken, and what a
  * move would change. Planners record their moves here, so that the plan as a whole follows the rules. Pure.
  */
-import { holdsMemory } from "@trunkline/model";
+import { commandLine, holdsMemory } from "@trunkline/model";
 import type {
   BalanceAutomation,
   CheckResult,
@@ -110,7 +110,7 @@ export class RuleIndex {
       fix:
         rule.manager !== undefined
           ? `change the rule in ${rule.createdBy}`
-          : `trunkline rule disable ${rule.name}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
+          : `${commandLine`trunkline rule disable ${rule.name}`}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
     }));
     for (const rule of this.#excluding(id, target))
       if (!broken.includes(rule))

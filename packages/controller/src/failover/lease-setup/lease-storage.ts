@@ -1,4 +1,5 @@
 /** Decides whether a host can keep its lease on a file or block device. Pure. */
+import { commandLine } from "@trunkline/model";
 import type { LeaseStorage } from "@trunkline/ports";
 
 const leaseBytes = 2 ** 20;
@@ -34,7 +35,7 @@ function selinuxDenial({ kind, fileSystem, forbidden }: LeaseStorage): string | 
       ? "sanlock_use_fusefs"
       : "";
   if (kind === "block" || !forbidden.includes(name)) return undefined;
-  return `SELinux forbids sanlock to use files on ${fileSystem}. Run on the host: setsebool -P ${name} on`;
+  return `SELinux forbids sanlock to use files on ${fileSystem}. Run on the host: ${commandLine`setsebool -P ${name} on`}`;
 }
 
 function accessDenial({ kind, user, owner, mode, canSanlockWrite }: LeaseStorage, path: string): string | undefined {
