@@ -4,7 +4,8 @@
  * Invariants:
  * - The record contains the target before the target receives a command.
  * - Right before a start, the failed host and its power control are queried again.
- * - An old copy is removed only while another host has the VM with the same disks, and ended only while it runs there.
+ * - An old copy is removed only while another host has the VM with the same disks. An active copy is ended only while
+ *   the VM runs there, and only after a start by Trunkline or a broken migration.
  * - A VM starts only on hosts that provably have its own disks.
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
@@ -266,6 +267,11 @@ export class VmRestarts {
     if (others.length > 0) {
       await this.#keepCopy(host, { place, vm, name, others, isStopped: isStopped(old) }, signal);
       if (isStopped(old)) await this.#forgetCopy(host, restart);
+      return;
+    }
+    if (old.kind === "present" && old.power !== "shutoff" && !isLeftByMove(old) && restart.wasFoundRunning === true) {
+      // Nothing proves which copy is the wanted one. The audit reports both.
+      await this.#forgetCopy(host, restart);
       return;
     }
     if (old.kind === "present" && old.power !== "shutoff") {

@@ -85,6 +85,10 @@ const vmRestart = record("VmRestart", {
     .describe("A user makes sure that the failed host does not start the VM as well when it returns."),
   afterBoot: z.boolean().optional().describe("The VM starts because its host has booted. Absent: no."),
   afterCrash: z.boolean().optional().describe("The VM starts because it was killed or has crashed. Absent: no."),
+  wasFoundRunning: z
+    .boolean()
+    .optional()
+    .describe("The VM runs on `target`, but this restart did not start it, so no other copy is ended. Absent: no."),
   isRetried: z
     .boolean()
     .optional()

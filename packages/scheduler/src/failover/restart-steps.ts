@@ -182,6 +182,7 @@ function targetFailed(restart: VmRestart, at: string): VmRestart {
 
 const running = (restart: VmRestart, host: HostName, { at, leftOn }: RestartStatus): VmRestart => ({
   ...inPhase(restart, "running", at, null),
+  ...(restart.phase === "starting" && restart.target === host ? {} : { wasFoundRunning: true }),
   target: host,
   notBefore: null,
   oldCopies: [...new Set([...restart.oldCopies, ...leftOn])].filter((other) => other !== host),

@@ -146,6 +146,22 @@ it("a failover holds a VM whose disk a provisioning tool has given to a new VM m
   });
 });
 
+it("no copy is ended if somebody else has started the VM on another host", async () => {
+  await phasesOf(async (played) => {
+    const { cluster, restartController } = played;
+    cluster.turnOff("h1");
+    cluster.outsider.startOldDefinition("web1", "h2");
+    await wait(played, 90);
+    const service = await restartController(() => {
+      cluster.turnOn("h1");
+      cluster.outsider.start("web1", "h1");
+    });
+    await wait(played, 20);
+    expect(cluster.runningOn("web1")).toEqual(["h1", "h2"]);
+    expect(await alarmLines({ service })).toEqual(["critical vm-runs-twice web1"]);
+  });
+});
+
 it("the stale copy of a restarted VM is ended, and an alarm says so until a user accepts it", async () => {
   await phasesOf(async (played) => {
     const { cluster, restartController } = played;
