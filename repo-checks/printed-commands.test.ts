@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { unquotedCommandsOf } from "./printed-commands.ts";
+import { joinedLinesOf, unquotedCommandsOf } from "./printed-commands.ts";
 import { isTypeScript, readFiles } from "./repository.ts";
 
 const found = (text: string) =>
@@ -28,4 +28,11 @@ test.each([
 
 test("all printed commands of the repository quote their insertions", () => {
   expect(readFiles(isTypeScript).flatMap(unquotedCommandsOf)).toEqual([]);
+});
+
+test("the command line does not join the lines that it prints", () => {
+  const path = "packages/cli/src/commands/vm.ts";
+  expect(joinedLinesOf({ path, text: String.raw`printText(lines.join("\n"));` })).toHaveLength(1);
+  expect(joinedLinesOf({ path, text: 'printText([names.join(", "), more]);' })).toEqual([]);
+  expect(readFiles(isTypeScript).flatMap(joinedLinesOf)).toEqual([]);
 });

@@ -45,3 +45,16 @@ function insertsInto(
   if (kind !== "string" || before?.text === "commandLine") return false;
   return (opensInsertion === true || after?.text === "+") && OPEN_COMMAND.test(text);
 }
+
+/** Files of the command line that join lines for something else than `printText` and `note`. */
+const JOINS_LINES =
+  /\/(?:completion|doctor|support)\/|\/(?:systemd-unit|help|findings-of|exported-plan|lines|page-text|wrap|detach)\.ts$/;
+
+/** The command line shows a line break inside a string as text, so its own lines must stay a list. */
+export function joinedLinesOf({ path, text }: SourceFile): readonly string[] {
+  if (!path.startsWith("packages/cli/") || isTestCode(path) || JOINS_LINES.test(path)) return [];
+  const code = codeOf(text);
+  return code
+    .filter((token, at) => token.text.startsWith(String.raw`\n`) && code[at - 2]?.text === "join")
+    .map(({ line }) => `${path}:${line}: print the list of lines without joining it`);
+}
