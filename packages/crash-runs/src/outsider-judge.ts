@@ -26,6 +26,8 @@ const limits = {
   bootedMs: 10_000,
   /** A planned stop may count as part of a failure of its host that follows within this time. */
   stopBeforeHostMs: 300_000,
+  /** The same time for an alarm. libvirt-guests waits 300 s for a hung guest, and then the host must still turn off. */
+  alarmBeforeHostMs: 360_000,
   restarts: 3,
   restartWindowMs: 3_600_000,
   /** Time in which a running controller starts the VMs of a host that has rebooted. */
@@ -108,7 +110,8 @@ export class OutsiderJudge {
       else if (!this.#doubledSinceMs.has(id)) this.#doubledSinceMs.set(id, nowMs);
       const stop = this.fates.stopOf(id);
       const isHidden = copies.some(({ vm, host }) => vm.id === id && !isReachable(host));
-      if (isHidden || (stop !== undefined && !this.#isKnownAsPlanned(stop))) this.#troubleMs.set(id, nowMs);
+      if (isHidden || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
+        this.#troubleMs.set(id, nowMs);
     }
     for (const host of this.#cluster.hosts) this.#updateBlindness(host);
   }
@@ -189,7 +192,7 @@ export class OutsiderJudge {
     const home = stop?.copy.host ?? host;
     const hasBooted = (one: Host): boolean => one.power === "on" && nowMs - one.uptimeMs > (stop?.atMs ?? 0);
     const isAutostart = this.autostarted.has(vm.id) && (hasBooted(home) || hasBooted(host));
-    if ((stop === undefined || this.#isKnownAsPlanned(stop)) && !isAutostart)
+    if ((stop === undefined || isKnownAsPlanned(stop, limits.stopBeforeHostMs)) && !isAutostart)
       this.#violate("started", `automation starts ${vm.name} on ${host.name}, which was not meant to run`);
     if (stop === undefined) return;
     if (stop.cause === "killed") {
@@ -205,15 +208,6 @@ export class OutsiderJudge {
     // If no controller saw the guests stop, their host looks like one that has lost its power.
     if (this.isSiteShuttingDown && stop.cause === "orderly" && stop.noticedMs !== undefined)
       this.#violate("chased", `${vm.name} starts on ${host.name} while the site shuts down`);
-  }
-
-  /** True if the stop was planned, and nothing can make a controller think otherwise. */
-  #isKnownAsPlanned({ cause, needsEvent, hasEvent, noticedMs, hostDown }: Stop): boolean {
-    if (cause === "killed" || cause === "power" || (needsEvent && !hasEvent)) return false;
-    if (hostDown === undefined) return true;
-    // The reason of a stop is lost with the host, if no controller has read it before.
-    if (noticedMs === undefined) return false;
-    return hostDown.isInMaintenance || hostDown.atMs - noticedMs > limits.stopBeforeHostMs;
   }
 
   #judgeStop(copy: Copy, ending: Ending): void {
@@ -250,7 +244,9 @@ export class OutsiderJudge {
   }
 
   #vmsOf({ vm, vms = [] }: JudgedAlarm): readonly VmId[] {
-    const known = [...this.#cluster.vms, ...this.fates.copies().map((copy) => copy.vm)];
+    // After a rename, a VM can have a different name on each host.
+    const stopped = this.#cluster.vms.flatMap(({ id }) => this.fates.stopOf(id)?.copy ?? []);
+    const known = [...this.#cluster.vms, ...[...this.fates.copies(), ...stopped].map((copy) => copy.vm)];
     return known.flatMap(({ id, name }) => (id === vm || vms.includes(name) ? id : []));
   }
 
@@ -259,6 +255,15 @@ export class OutsiderJudge {
     this.#reported.add(message);
     this.#run.violate(law, message);
   }
+}
+
+/** True if the stop was planned, and nothing can make a controller think otherwise. */
+function isKnownAsPlanned({ cause, needsEvent, hasEvent, noticedMs, hostDown }: Stop, beforeHostMs: number): boolean {
+  if (cause === "killed" || cause === "power" || (needsEvent && !hasEvent)) return false;
+  if (hostDown === undefined) return true;
+  // The reason of a stop is lost with the host, if no controller has read it before.
+  if (noticedMs === undefined) return false;
+  return hostDown.isInMaintenance || hostDown.atMs - noticedMs > beforeHostMs;
 }
 
 const downKinds: ReadonlySet<string> = new Set(["vm-down", "vm-crashed"]);
