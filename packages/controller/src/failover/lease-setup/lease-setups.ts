@@ -44,7 +44,8 @@ const titles = { prepare: "Set up lease", undo: "Remove lease", "try-watchdog": 
 
 export class LeaseSetups {
   readonly #options: LeaseSetupsOptions;
-  readonly #tasks = new Map<HostName, Task>();
+  /** Dry runs have their own tasks, so that no request gets the result of the other kind. */
+  readonly #tasks = { real: new Map<HostName, Task>(), dry: new Map<HostName, Task>() };
   readonly #given = new Map<HostName, number>();
 
   constructor(options: LeaseSetupsOptions) {
@@ -57,13 +58,17 @@ export class LeaseSetups {
    */
   async change(host: HostName, change: LeaseChange, actor: string, signal: AbortSignal): Promise<LeaseSetup> {
     const { clock } = this.#options.world;
-    const known = this.#tasks.get(host);
+    const known = this.#tasksOf(change).get(host);
     const isOutdated = known?.isOver === true && (known.action !== change.action || clock.nowMs() > known.validUntilMs);
     const task = known === undefined || isOutdated ? this.#begin(host, change, actor) : known;
     await Promise.race([task.result.catch(() => undefined), clock.sleep(limits.answerMs, signal)]);
     if (!task.isOver) return { ...nothing(host), state: "working" };
-    this.#tasks.delete(host);
+    this.#tasksOf(change).delete(host);
     return await task.result;
+  }
+
+  #tasksOf({ dryRun }: LeaseChange): Map<HostName, Task> {
+    return dryRun ? this.#tasks.dry : this.#tasks.real;
   }
 
   #begin(host: HostName, change: LeaseChange, actor: string): Task {
@@ -78,7 +83,7 @@ export class LeaseSetups {
       task.validUntilMs = world.clock.nowMs() + limits.resultMs;
     };
     result.then(end, end);
-    this.#tasks.set(host, task);
+    this.#tasksOf(change).set(host, task);
     return task;
   }
 
