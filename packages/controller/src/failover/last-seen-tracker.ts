@@ -19,7 +19,8 @@ export class LastSeenTracker {
   readonly #returning = new Set<HostName>();
   #isLoaded = false;
   #version = 0;
-  #sequence = -1;
+  /** Changes with the snapshot, and when a host or a VM is no longer in doubt. */
+  #noted = "";
   /** VM list of the last snapshot without changes. Undefined after any other change. */
   #listed: readonly VmObservation[] | undefined;
 
@@ -74,7 +75,8 @@ export class LastSeenTracker {
   }
 
   async note(snapshot: Snapshot, failing: ReadonlySet<HostName>, between: ReadonlySet<VmId>): Promise<void> {
-    if (snapshot.sequence === this.#sequence) return;
+    const noted = `${snapshot.sequence} ${failing.size} ${between.size}`;
+    if (noted === this.#noted) return;
     if (this.#cameAt.size > 0 || !this.#isKnown(snapshot.vms)) {
       const before = { known: this.#known, cameAt: this.#cameAt, ends: this.#ends };
       const { changed, gone } = seenSince({ snapshot, failing, between, ...before });
@@ -90,7 +92,7 @@ export class LastSeenTracker {
     }
     const observed = snapshot.hosts.flatMap(({ reach, observedAt }) => (reach.kind === "up" ? [observedAt ?? ""] : []));
     for (const [vm, at] of this.#cameAt) if (observed.every((time) => time > at)) this.#cameAt.delete(vm);
-    this.#sequence = snapshot.sequence;
+    this.#noted = noted;
   }
 
   /** Records the new host of a VM after a migration or start, because that host may fail before its next survey. */

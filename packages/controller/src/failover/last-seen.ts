@@ -43,9 +43,15 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
   }
   for (const id of copies.keys()) if (asBefore.has(id)) copies.delete(id);
   const observedAt = new Map(cameAt.size === 0 ? [] : snapshot.hosts.map((host) => [host.name, host.observedAt]));
+  // A boot erases libvirt's reasons, so a guest that has one did not die with its host.
+  const hasReason = (id: VmId, host: HostName): boolean =>
+    copies.get(id)?.some((vm) => vm.host === host && (vm.reason === "shutdown" || vm.reason === "saved")) === true;
   // While a VM migrates or its host is silent, stopped or paused copies on other hosts prove nothing.
   const isOpen = ({ id, host }: LastSeenVm): boolean =>
-    between.has(id) || failing.has(host) || !up.has(host) || isOutdated(id, observedAt.get(host));
+    between.has(id) ||
+    !up.has(host) ||
+    isOutdated(id, observedAt.get(host)) ||
+    (failing.has(host) && !hasReason(id, host));
   const changed: LastSeenVm[] = [];
   for (const [id, there] of copies) {
     const before = known.get(id);
@@ -53,7 +59,7 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
     if (copy === undefined) continue;
     // A transient VM leaves nothing behind when it stops. A stopped copy on another host is an old definition.
     if (before?.persistent === false && copy.power === "shutoff" && copy.host !== before.host) {
-      const ended = withoutCopy(before, ends.get(id));
+      const ended = withoutCopy(before, ends.get(id), snapshot.takenAt);
       if (ended !== undefined && ended !== before) changed.push(ended);
       if (ended !== undefined) continue;
     }
@@ -62,7 +68,7 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
   const gone: VmId[] = [];
   for (const [id, vm] of known) {
     if (asBefore.has(id) || copies.has(id) || isOpen(vm)) continue;
-    const ended = withoutCopy(vm, ends.get(id));
+    const ended = withoutCopy(vm, ends.get(id), snapshot.takenAt);
     if (ended === undefined) gone.push(id);
     else if (ended !== vm) changed.push(ended);
   }
@@ -70,12 +76,13 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
 }
 
 /** Returns the record of a VM that its host no longer lists. Undefined if somebody has deleted or moved the VM. */
-function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined): LastSeenVm | undefined {
+function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined, at: string): LastSeenVm | undefined {
   if (before.isMissing === true) return ran(before) ? { ...before, power: "shutoff", reason: "other" } : before;
   if (before.persistent) return undefined;
-  const { host, stop } = before;
-  const known = end?.host === host ? end : stop && ({ host, reason: "other", at: stop.at } as const);
-  const after = ran(before) && known !== undefined ? stoppedBy(before, known) : before;
+  const { host, stop = { cause: "orderly", host, at } } = before;
+  // Without an event, the stop counts as planned once the host has stayed up, like a guest's shutdown.
+  const unheard = { ...before, power: "shutoff", reason: "other", stop } as const;
+  const after = !ran(before) ? before : end?.host === host ? stoppedBy(before, end) : unheard;
   return after.stop === undefined ? undefined : after;
 }
 

@@ -124,12 +124,14 @@ export function settledStops({
 
 /**
  * Returns the VMs that belong to the failure of a host. A shutdown of the host stops all guests, so orderly stops count
- * only if no VM kept running.
+ * only if no VM kept running, and only with a reason from libvirt.
  * @param own the records of the host.
  */
 export function lostWithHost(own: readonly LastSeenVm[]): readonly LastSeenVm[] {
   const hasShutDown = !own.some(ran);
-  return own.filter((vm) => ran(vm) || vm.stop?.cause === "host" || (hasShutDown && isOrderly(vm)));
+  return own.filter(
+    (vm) => ran(vm) || vm.stop?.cause === "host" || (hasShutDown && isOrderly(vm) && vm.reason !== "other"),
+  );
 }
 
 /**

@@ -47,6 +47,8 @@ it.each<[string, WrittenDisk, WrittenDisk, "same" | "maybe" | "different"]>([
   ["two NFS files", file("/a/x.img", "7", nfs), file("/a/y.img", "8", nfs), "different"],
   ["local files with one path and inode", file("/a/x.img", "7", ext4), file("/a/x.img", "7", ext4), "different"],
   ["one file on a cluster file system", file("/a/x.img", "7", gfs2), file("/a/x.img", "7", gfs2), "same"],
+  ["a link on a cluster file system", file("/a/x.img", "7", gfs2), file("/a/link", "7", gfs2), "same"],
+  ["equal inodes in two file systems", file("/a/x.img", "7", gfs2), file("/b/y.img", "7", nfs), "different"],
   ["a file on its NFS server", file("/export/x.img", "7", ext4), file("/a/x.img", "7", nfs), "maybe"],
   ["one LUN under two names", device("/dev/sdb", "8:16", lun), device("/dev/mapper/a", "253:0", lun), "same"],
   [

@@ -112,8 +112,12 @@ function likenessOf({ writer, disk }: Use, { writer: otherWriter, disk: other }:
   if (isOneHost && name === otherName) return "same";
   if (proof?.kind === "different") return "different";
   // The hosts cannot name the file system, as with GFS2, or one of them is the server of the other.
-  if (place?.kind === "file" && otherPlace?.kind === "file" && place.inode === otherPlace.inode)
-    return name === otherName ? "same" : fileNameOf(name) === fileNameOf(otherName) ? "maybe" : "different";
+  if (place?.kind === "file" && otherPlace?.kind === "file" && place.inode === otherPlace.inode) {
+    const [mount, otherMount] = [place.mount, otherPlace.mount];
+    const isOneMount = mount?.type === otherMount?.type && mount?.source === otherMount?.source;
+    if (name === otherName || (isOneMount && place.bytes === otherPlace.bytes)) return "same";
+    return isOneMount || fileNameOf(name) === fileNameOf(otherName) ? "maybe" : "different";
+  }
   if (place?.kind === "device" && otherPlace?.kind === "device" && place.ids && otherPlace.ids) {
     // A logical volume or a partition has a UUID, also on a disk without a WWN.
     const [part, otherPart] = [place.ids.part, otherPlace.ids.part];

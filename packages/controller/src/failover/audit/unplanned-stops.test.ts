@@ -127,6 +127,26 @@ it.each([10_000, 1])(
   },
 );
 
+it.each([
+  [true, "wait for it"],
+  [false, "are left to a user"],
+])("VMs (persistent: %s) whose host goes off just after the controller has started %s", async (persistent) => {
+  await phasesOf(
+    async (played) => {
+      const { cluster, restartController } = played;
+      const service = await restartController(() => cluster.outsider.shutDownGuest("web1", "h1"));
+      await wait(played, persistent ? 1 : 5);
+      cluster.turnOff("h1");
+      await wait(played, 100);
+      expect(cluster.runningOn("web1")).toEqual([]);
+      expect(await alarmLines({ service })).toContainEqual(expect.stringMatching(/^critical .* web1$/));
+      await wait(played, 120);
+      expect(cluster.runningOn("web1")).toHaveLength(persistent ? 1 : 0);
+    },
+    { vms: [{ ...web1, persistent }] },
+  );
+});
+
 it("a user can end the wait for a host that has shut down", async () => {
   await phasesOf(async (played) => {
     played.cluster.outsider.shutDownHost("h1");
