@@ -219,6 +219,7 @@ it(
 it.each([
   ["a VM that no other host can take starts on the target of its migration when that host is back", 702_220_576],
   ["two lost reads of an old definition do not hold a restart", 702_218_809],
+  ["stalled storage does not keep the autostart of an old definition on", 70_107],
   ["a VM whose definition was read on the target of its migration restarts after both hosts have failed", 428_586_179],
 ])(
   "%s",

@@ -108,7 +108,8 @@ export class DefinitionBackup {
         if (!signal.aborted) onFailure(`could not store copies of VM definitions: ${messageOf(error)}`);
       }
       const isUnprotected = current.vms.some(({ id }) => this.#silent.has(id) && this.#entries?.has(id) !== true);
-      const pauseMs = current.vms.length === 0 || isUnprotected ? limits.definitionFirstMs : controllerLimits.definitionRoundMs;
+      const pauseMs =
+        current.vms.length === 0 || isUnprotected ? limits.definitionFirstMs : controllerLimits.definitionRoundMs;
       if (events === this.#events) await this.#sleep(pauseMs, signal);
       if (events !== this.#events)
         await this.#world.clock.sleep(limits.definitionEventMs, signal).catch(() => undefined);
@@ -203,7 +204,9 @@ export class DefinitionBackup {
     await this.#findSilentChanges({ hosts, vms }, signal);
     const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
     // The definition of a copy that a broken migration has left paused on its source is never read again.
-    const usable = new Set(vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])));
+    const usable = new Set(
+      vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])),
+    );
     const areAllUp = hosts.every(({ name }) => up.has(name));
     const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
     const stopped = grouped(
@@ -235,7 +238,13 @@ export class DefinitionBackup {
     });
     const read = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>
       await this.#readInTurn(host, asked, signal);
-    await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
+    const findSecond = async (): Promise<void> =>
+      await this.second.round({ hosts, vms }, (vm) => entries.get(vm)?.host, signal);
+    // Storage that stalls delays the reads, but a second definition with autostart must be found before its host boots.
+    await Promise.all([
+      findSecond(),
+      askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal),
+    ]);
     const present = new Set(vms.map(({ id }) => id));
     for (const vm of this.#disks.keys()) if (!present.has(vm)) this.#disks.delete(vm);
     const gone = [...entries.values()].filter(
@@ -250,7 +259,7 @@ export class DefinitionBackup {
       entries.delete(vm);
       this.#autostarted.delete(vm);
     }
-    await this.second.round({ hosts, vms }, (vm) => entries.get(vm)?.host, signal);
+    if (due.length > 0) await findSecond();
     await this.#folders.round(up, signal);
   }
 
