@@ -7,6 +7,7 @@ import { openStore } from "@trunkline/store";
 import { shellLeases } from "../../../adapters/src/host/leases/shell-leases.ts";
 import { Service } from "../index.ts";
 import { plainHosts } from "../plain-hosts.fixture.ts";
+import { phasesOf } from "./failover.fixture.ts";
 
 const never = new AbortController().signal;
 const names = ["h1", "h2", "h3"];
@@ -75,4 +76,26 @@ it("a storage outage resets no host with an unknown watchdog, and its lease is u
     })(),
   );
   await store.close();
+});
+
+it("a change of a lease does not get the result of a dry run that is under way", async () => {
+  const h1 = hostName("h1");
+  const undone: boolean[] = [];
+  const worldOf = (plain: World, clock: VirtualClock): World => {
+    const undo = async (dryRun: boolean): Promise<readonly never[]> => {
+      await clock.sleep(1_000, never);
+      undone.push(dryRun);
+      return [];
+    };
+    return Object.create(plain, { leaseInstaller: { value: () => ({ ...plain.leaseInstaller(h1), undo }) } }) as World;
+  };
+  await phasesOf(
+    async ({ service: { failover } }) => {
+      const change = async (dryRun: boolean) =>
+        await failover.changeLease(h1, { action: "undo", dryRun }, "ann", never);
+      await Promise.all([change(true), change(false)]);
+      expect(undone).toEqual([true, false]);
+    },
+    { worldOf },
+  );
 });

@@ -47,11 +47,11 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
   const hasReason = (id: VmId, host: HostName): boolean =>
     copies.get(id)?.some((vm) => vm.host === host && (vm.reason === "shutdown" || vm.reason === "saved")) === true;
   // While a VM migrates or its host is silent, stopped or paused copies on other hosts prove nothing.
-  const isOpen = ({ id, host }: LastSeenVm): boolean =>
+  const isOpen = ({ id, host, isUnverified }: LastSeenVm): boolean =>
     between.has(id) ||
     !up.has(host) ||
     isOutdated(id, observedAt.get(host)) ||
-    (failing.has(host) && !hasReason(id, host));
+    (failing.has(host) && (isUnverified === true || !hasReason(id, host)));
   const changed: LastSeenVm[] = [];
   for (const [id, there] of copies) {
     const before = known.get(id);
