@@ -18,8 +18,8 @@ import type { Stop } from "./vm-fates.ts";
 
 const limits = {
   alarmMs: 60_000,
-  /** Longest time from Trunkline's last look at the hosts until its start reaches libvirt. */
-  lookMs: 2_000,
+  /** Longest time from Trunkline's last observation of the hosts until its start reaches libvirt. */
+  observationMs: 2_000,
   /** Healthy time after which a controller must know that a host answers no pings. */
   witnessTestMs: 65_000,
   /** A power order that is under way may still hit a host that has just booted. */
@@ -175,15 +175,15 @@ export class OutsiderJudge {
     this.#restartedAway.delete(keyOf(vm.id, host));
     if (stop !== undefined && stop.copy.host !== host) this.#restartedAway.add(keyOf(vm.id, stop.copy.host));
     for (const rival of rivals) {
-      const lookedMs = Math.min(this.#nowMs() - limits.lookMs, this.#lastLookMs(rival.host));
-      if (rival.startedMs > lookedMs && !this.#ownStarts.has(rival.memory.start)) continue;
+      const observedMs = Math.min(this.#nowMs() - limits.observationMs, this.#lastObservedMs(rival.host));
+      if (rival.startedMs > observedMs && !this.#ownStarts.has(rival.memory.start)) continue;
       const other = `${rival.vm.id === vm.id ? "itself" : `the writer ${rival.vm.name}`} on ${rival.host.name}`;
       this.#violate("second-start", `Trunkline starts ${vm.name} on ${host.name} beside ${other}`);
     }
   }
 
-  /** Trunkline can look at a host that answers right before each start. */
-  #lastLookMs(host: Host): number {
+  /** Trunkline can ask a host that answers right before each start. */
+  #lastObservedMs(host: Host): number {
     return isSettled(host) ? this.#nowMs() : this.fates.answeredMs(host);
   }
 

@@ -78,7 +78,9 @@ describe.skipIf(process.getuid?.() !== 0)("a controller beside other programs", 
     await expectQuiet();
     await site.virsh("kvm2", "start", "san");
     await untilFound("critical vm-runs-twice san");
-    await site.untilStatus(({ verdict }) => verdict?.summary === "more than one copy of san runs");
+    expect(await site.trunkline("failover", "status")).toMatchObject({
+      verdict: { state: "bad", summary: "more than one copy of san runs" },
+    });
     await site.virsh("kvm2", "destroy", "san");
     await untilFound();
   });

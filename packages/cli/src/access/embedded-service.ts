@@ -13,6 +13,7 @@ import type { ServiceLog, Store } from "@trunkline/ports";
 import { injectTransport, mintCredential } from "@trunkline/server";
 import { hasManagerFile, inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
+import { linesOf } from "../output/lines.ts";
 import { note } from "../output/print.ts";
 import { reportText } from "../output/text.ts";
 import { assemble } from "./assemble.ts";
@@ -58,7 +59,9 @@ export async function embedService(
     memoryCredentials: [pass.record],
     readiness: () => ({ isReady: true, why: "" }),
     onReport: (report) => {
-      if (isStarting) note(`finished an interrupted migration: ${reportText(report)}`);
+      if (!isStarting) return;
+      const [headline = "", ...details] = linesOf(reportText(report));
+      note([`finished an interrupted migration: ${headline}`, details]);
     },
   });
   const close = async (): Promise<void> => {

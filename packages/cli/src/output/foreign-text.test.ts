@@ -1,20 +1,14 @@
 /** Text from guests, hosts and imported files neither controls the terminal nor adds lines. */
+import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrunklineError, tableLines } from "@trunkline/model";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runProgram } from "../run-program.ts";
-import { colours } from "./colours.ts";
-import { terminalText } from "./lines.ts";
 import { printError, writeDocumentTo } from "./print.ts";
 import { ProgressBar } from "./progress-bar.ts";
 import { factLines } from "./units.ts";
-
-vi.mock("picocolors", async (original) => {
-  const { default: pc } = await original<{ default: { createColors: (isOn: boolean) => object } }>();
-  return { default: pc.createColors(true) };
-});
 
 const foreign = "a\u001B[31m\u009B\u202E\r\n  forged";
 const shown = String.raw`a\u001b[31m\u009b\u202e\r\n  forged`;
@@ -33,7 +27,14 @@ async function outputOf(work: () => unknown): Promise<string> {
 }
 
 it("our colours and line breaks stay, and those of a value become text", () => {
-  expect(terminalText([`${colours.red("BLOCK")} ${foreign}`, ["", colours.bold(foreign)], "Büro 東京"])).toBe(
+  // picocolors decides once for each process whether it uses colours.
+  const script = `import { colours } from "./colours.ts";
+    import { terminalText } from "./lines.ts";
+    const foreign = process.argv[1];
+    process.stdout.write(terminalText([colours.red("BLOCK") + " " + foreign, ["", colours.bold(foreign)], "Büro 東京"]));`;
+  const words = ["--conditions=source", "--import", "tsx", "--input-type=module", "--eval", script, foreign];
+  const options = { cwd: import.meta.dirname, env: { FORCE_COLOR: "1" }, encoding: "utf8" } as const;
+  expect(execFileSync(process.execPath, words, options)).toBe(
     `\u001B[31mBLOCK\u001B[39m ${shown}\n\n\u001B[1m${shown}\u001B[22m\nBüro 東京`,
   );
 });

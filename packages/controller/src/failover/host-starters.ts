@@ -7,7 +7,6 @@ import type { HostName, LastSeenVm } from "@trunkline/model";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import { failoverLimits } from "./limits.ts";
-import { duplicateRisk } from "./start-elsewhere.ts";
 import { ran } from "./stops.ts";
 
 const limits = {
@@ -15,6 +14,9 @@ const limits = {
   /** Pause after a failed read of a host that has never answered. */
   starterRetryMs: 10_000,
 } as const;
+
+export const duplicateRisk = (from: HostName): string =>
+  `${from} starts the VM automatically when it returns, so that the VM would run twice`;
 
 type StarterOptions = Pick<FailoverOptions, "world" | "intents" | "snapshot" | "config">;
 

@@ -11,6 +11,7 @@ import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
 import { writtenInBackup } from "./audit/open-disks.ts";
 import type { StartGuard } from "./audit/start-guard.ts";
+import { duplicateRisk } from "./host-starters.ts";
 import type { HostStarters } from "./host-starters.ts";
 import { isLeftByMove } from "./stops.ts";
 
@@ -50,9 +51,6 @@ export function unverifiedText(name: string): string {
   const command = (verb: string): string => commandLine`trunkline failover ${verb} ${name}`;
   return `the VM ran according to an old record, but may have been shut down since. Start it with: ${command("retry")}. Or leave it off with: ${command("cancel")}`;
 }
-
-export const duplicateRisk = (from: HostName): string =>
-  `${from} starts the VM automatically when it returns, so that the VM would run twice`;
 
 /** True if the host may start the VM at boot, or if the VM's definition has not been read yet. */
 export async function mayStartWithHost(
