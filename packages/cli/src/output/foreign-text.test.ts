@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { TrunklineError, tableLines } from "@trunkline/model";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runProgram } from "../run-program.ts";
+import { terminalText } from "./lines.ts";
 import { printError, writeDocumentTo } from "./print.ts";
 import { ProgressBar } from "./progress-bar.ts";
 import { factLines } from "./units.ts";
