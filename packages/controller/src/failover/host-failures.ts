@@ -358,7 +358,9 @@ export class HostFailures {
   /** A host whose VMs have all stopped before it fell silent is shutting down or rebooting, so its power stays on. */
   #mayRun(vm: VmId): boolean {
     const { seen, intents } = this.#options;
-    return seen.get(vm)?.power !== "shutoff" || intents.restarts.get(vm)?.phase === "starting";
+    const { power, stop } = seen.get(vm) ?? {};
+    const hasShutDown = power === "shutoff" && (stop?.cause === "orderly" || stop?.cause === "host");
+    return !hasShutDown || intents.restarts.get(vm)?.phase === "starting";
   }
 
   #against(host: HostName, vms: number, snapshot = this.#options.snapshot()): string | null {
