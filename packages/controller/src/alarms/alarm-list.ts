@@ -43,6 +43,8 @@ export class AlarmList {
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
     const plane = this.#plane;
     const failover = await plane.failover.checkedStatus();
+    // Both must be of one moment: otherwise a VM whose host has just fallen silent is in no alarm.
+    const audit = await plane.failover.audit(signal);
     const snapshot = plane.cluster.snapshot();
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
@@ -71,7 +73,7 @@ export class AlarmList {
       updates,
       restarts: failover.vms,
       failover,
-      audit: await plane.failover.audit(signal),
+      audit,
       lostAutostarts: plane.failover.lostAutostarts(),
       secondDefinitions: plane.vms.secondDefinitions(),
       cutOff: plane.hosts.cutOff(),
