@@ -2,7 +2,7 @@ import { defineConfig } from "vitest/config";
 
 /**
  * Three projects: `unit` needs only Node. `web` needs Chromium and builds the web interface first. `lab` needs root and
- * the packages of install/packages.list.
+ * the packages of tools/install/packages.list.
  */
 const resolve = { conditions: ["source"] };
 /** The limits only stop hanging tests: they are far longer than a test or a wait takes on a busy machine. */
@@ -19,16 +19,14 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "unit",
-          setupFiles: "repo-checks/seeded-properties.ts",
+          setupFiles: "tools/repo-checks/seeded-properties.ts",
           // All test files of a worker share the loaded modules, because loading them for each file takes twice as long
           // as the tests. Therefore tests must restore module state, environment variables and the clock.
           isolate: false,
           maxWorkers: "100%",
           include: [
-            "packages/*/src/**/*.test.ts",
-            "bench/src/**/*.test.ts",
-            "repo-checks/*.test.ts",
-            "release/*.test.ts",
+            "{packages/*,libraries,testing}/*/src/**/*.test.ts",
+            "tools/*/*.test.ts",
             // With an `exclude` of its own, the project would ignore the --exclude options of ./test.
             "!**/*.{lab,web}.test.ts",
           ],
@@ -41,8 +39,8 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "web",
-          include: ["packages/*/src/**/*.web.test.ts"],
-          globalSetup: "packages/web/src/browser/build-pages.ts",
+          include: ["{packages/*,libraries,testing}/*/src/**/*.web.test.ts"],
+          globalSetup: "packages/interfaces/web/src/browser/build-pages.ts",
           // Each file mostly waits for its own service and browser.
           maxWorkers: 2,
           allowOnly: false,
@@ -54,7 +52,7 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "lab",
-          include: ["packages/*/src/**/*.lab.test.ts"],
+          include: ["{packages/*,libraries,testing}/*/src/**/*.lab.test.ts"],
           // Each file builds its own hosts. On two processors, two files at the same time can cause timeouts.
           maxWorkers: 1,
           allowOnly: false,

@@ -1,0 +1,35 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import type { CheckResult } from "@trunkline/model";
+import { acceptBlocks, bindingRules } from "./accepted.ts";
+
+const result = (rule: string, severity: CheckResult["severity"]): CheckResult => ({
+  rule,
+  severity,
+  subject: "web1",
+  message: "it is so",
+});
+
+it("an accepted block becomes a warning with the name of the user, after all blocks", () => {
+  const judged = acceptBlocks([result("tpm", "block"), result("snapshots", "block")], ["tpm"], "ada");
+  expect(judged).toMatchObject([
+    { rule: "snapshots", severity: "block", message: "it is so" },
+    { rule: "tpm", severity: "warn", message: "it is so; accepted by ada" },
+  ]);
+});
+
+it("the risk that a VM runs twice cannot be accepted", () => {
+  const [judged] = acceptBlocks([result("vm-location", "block")], ["vm-location"], "ada");
+  expect(judged).toMatchObject({ severity: "block", message: "it is so; this cannot be accepted" });
+});
+
+it("checks that do not block stay unchanged", () => {
+  const checks = [result("tpm", "unknown"), result("tpm", "pass")];
+  expect(acceptBlocks(checks, ["tpm"], "ada")).toEqual(checks);
+});
+
+it("the manual lists the rules that cannot be accepted", () => {
+  const page = readFileSync(new URL("../../../../../docs/reference/checks.md", import.meta.url), "utf8");
+  const [, list = ""] = /the migration's record keeps\. (.*?) cannot be accepted/s.exec(page) ?? [];
+  expect([...list.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule)).toEqual(bindingRules);
+});

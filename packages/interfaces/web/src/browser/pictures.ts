@@ -1,0 +1,84 @@
+/**
+ * Takes pictures of the screens with the simulated cluster:
+ *
+ *   npm run pictures -w @trunkline/web                       updates docs/pictures/screens
+ *   npm run pictures -w @trunkline/web -- FOLDER [/hosts ...]  writes pictures of whole pages, and without addresses also
+ *                                                            of dialogs, in three widths and both themes to FOLDER
+ */
+import { mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { everyScreen, migrate } from "./addresses.fixture.ts";
+import { logIn, openPage, settled, startBrowser } from "./browser.fixture.ts";
+import { everyDialog } from "./dialogs.fixture.ts";
+import type { DialogPlace } from "./dialogs.fixture.ts";
+import { startService } from "./service.fixture.ts";
+import { inAllViews } from "./views.fixture.ts";
+
+const ofDocs = join(import.meta.dirname, "../../../../../docs/pictures/screens");
+const [folder, ...addresses] = process.argv.slice(2);
+const target = folder === undefined ? ofDocs : resolve(process.env["INIT_CWD"] ?? "", folder);
+
+mkdirSync(target, { recursive: true });
+await using service = await startService();
+await using browser = await startBrowser();
+await portsCounted();
+/** Addresses that show a form with data instead of an empty form. */
+const filled: Readonly<Record<string, string>> = {
+  migrate: "/migrate?vm=web-02",
+  simulator: "/simulator?seeds=3&faults=some",
+};
+/** The manual has no picture of these screens, because the simulated cluster leaves them almost empty. */
+const emptyScreens = new Set(["console", "managers", "switches"]);
+const screens = (await everyScreen(service)).map(({ name, address }) => ({ name, address: filled[name] ?? address }));
+const places: readonly DialogPlace[] =
+  addresses.length > 0
+    ? addresses.map((address) => ({ name: nameOf(address), address }))
+    : folder === undefined
+      ? screens.filter(({ name }) => !emptyScreens.has(name))
+      : [...screens, ...(await everyDialog(service)).map((place) => ({ ...place, name: `dialog-${place.name}` }))];
+await using open = await openPage(browser, service);
+const { page, faults } = open;
+await logIn(page, service.adminToken);
+for (const { name, address, open: openDialog } of places) {
+  await page.setViewportSize({ width: 1_280, height: 800 });
+  await page.goto(address);
+  await settled(page);
+  await openDialog?.(page);
+  if (address.startsWith("/migrate?vm="))
+    await page.getByRole("button", { name: /^Migrate to /, disabled: false }).waitFor();
+  if (address.startsWith("/simulator")) {
+    await page.getByRole("button", { name: "Compare" }).click();
+    await page.getByRole("region", { name: "Result" }).waitFor({ timeout: 300_000 });
+  }
+  if (address.endsWith("/console")) await page.getByText(/^Connected/).waitFor();
+  const take = async (view: string): Promise<void> =>
+    void (await page.screenshot({ path: join(target, `${name}-${view}.png`) }));
+  if (folder === undefined) await take("light");
+  else await inAllViews(page, take);
+}
+for (const fault of faults) process.stderr.write(`${fault}\n`);
+
+// The README shows this picture.
+if (folder === undefined) {
+  await migrate(service, "app-01", "edsger");
+  await page.setViewportSize({ width: 1_280, height: 1_400 });
+  await page.goto("/migrate?vm=db-01&target=edsger");
+  const flows = page.getByRole("listitem").filter({ has: page.locator(".tl-flow") });
+  await flows.first().screenshot({ path: join(target, "../path.png") });
+}
+
+/** Waits until link loads are measured, because the predictions in the pictures depend on them. */
+async function portsCounted(): Promise<void> {
+  for (let attempt = 0; attempt < maxPolls; attempt += 1) {
+    const { fabric } = await service.client.call("fabric.show", {}, { signal: AbortSignal.timeout(30_000) });
+    if (fabric.links.some(({ measured }) => measured !== undefined)) return;
+    await pause(1_000);
+  }
+}
+
+const maxPolls = 60;
+
+function nameOf(address: string): string {
+  return address === "/" ? "overview" : address.replaceAll(/[^a-z0-9]+/gi, "-").replace(/^-|-$/g, "");
+}

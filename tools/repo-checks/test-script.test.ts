@@ -1,0 +1,232 @@
+import {
+  accessSync,
+  constants,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { makeMachine, type FakeMachine } from "./fake-machine.ts";
+import { repositoryRoot } from "./repository.ts";
+
+/**
+ * Tests ./test with fake tools. The file `breaks` lists static tools that fail. unit.json, web.json and lab.json are
+ * the reports of the Vitest projects.
+ */
+const npx = `
+shift
+# Two projects run at the same time, and bash writes a long line in parts.
+{ flock 1; echo "npx $*"; } >>"$FAKE/log"
+case "$*" in
+  "vitest list"*) for argument; do :; done; cp "$FAKE/list.json" "\${argument#--json=}" ;;
+  *vitest*)
+    for argument; do
+      case $argument in --outputFile.json=*) cp "$FAKE/$4.json" "\${argument#*=}" ;; esac
+    done
+    exit "$(cat "$FAKE/$4.exit")" ;;
+  *) ! grep -qxF "$1" "$FAKE/breaks" ;;
+esac`;
+
+/** Benchmarks print the file `bench` and return the exit code in `bench.exit`. Other Node.js programs are real. */
+const node = `
+case "$*" in
+  --version) echo v20.19.0 ;;
+  *testing/bench/src/main.ts*) cat "$FAKE/bench"; exit "$(cat "$FAKE/bench.exit")" ;;
+  *" simulate "*) echo "simulates $3" >>"$FAKE/log" ;;
+  *) exec ${process.execPath} "$@" ;;
+esac`;
+
+let machine: FakeMachine;
+beforeEach(() => {
+  machine = makeMachine();
+  const { repository } = machine;
+  cpSync(join(repositoryRoot, "test"), join(repository, "test"));
+  mkdirSync(join(repository, "tools/release"));
+  for (const name of ["try", "try-debian", "try-image", "try-libraries", "try-rpm"])
+    writeFileSync(join(repository, "tools/release", name), "#!/bin/sh\nexit 0\n", { mode: 0o755 });
+  for (const name of ["tools/repo-checks", "node_modules"])
+    symlinkSync(join(repositoryRoot, name), join(repository, name));
+  writeFileSync(join(repository, "package-lock.json"), "{}");
+  for (const name of ["packages.list", "release.list"])
+    writeFileSync(join(repository, "tools/install", name), "tgt tgtd # why\n");
+  utimesSync(join(repository, "package-lock.json"), 0, 0);
+  machine.command("npx", npx);
+  machine.command("node", node);
+  machine.command("tgtd", "exit 0");
+  machine.command("chromium", "exit 0");
+  machine.set("installed", "tgt", "chromium", "zsh", "fish", "ansible-core", "prometheus");
+  machine.set("breaks");
+  setBench(0, "holds   ratio");
+  setReport("unit", 0, "passed", "passed", "skipped");
+  setReport("web", 0, "passed");
+  setReport("lab", 0, "passed");
+  machine.set("list.json", JSON.stringify([{ name: "a" }, { name: "b" }]));
+});
+afterEach(() => machine.remove());
+
+function setReport(project: string, exitCode: number, ...statuses: readonly string[]): void {
+  const assertionResults = statuses.map((status) => ({ status }));
+  const status = statuses.includes("failed") ? "failed" : "passed";
+  machine.set(`${project}.json`, JSON.stringify({ testResults: [{ status, assertionResults }] }));
+  machine.set(`${project}.exit`, String(exitCode));
+}
+
+function setBench(exitCode: number, output: string): void {
+  machine.set("bench", output);
+  machine.set("bench.exit", String(exitCode));
+}
+
+function runTest(...parts: readonly string[]) {
+  const ran = machine.run(`"$root/test" ${parts.join(" ")}`);
+  return { ...ran, lastLine: ran.stdout.trimEnd().split("\n").at(-1) };
+}
+
+test("a successful run sums five static stages, the tests of all projects and one package", () => {
+  expect(runTest()).toMatchObject({ exitCode: 0, lastLine: "tests: 10 passed, 0 failed, 1 skipped" });
+});
+
+test("continuous integration runs each test file in one of two shares, all packages and the benchmarks", () => {
+  cpSync(join(repositoryRoot, ".ci"), join(machine.repository, ".ci"), { recursive: true });
+  expect(machine.run('"$root/.ci/run"').stdout).toMatch(/^tests: 19 passed, 0 failed, 2 skipped$/m);
+  for (const project of ["unit", "web", "lab"]) {
+    const runs = machine.lines("log").filter((line) => line.includes(`--project ${project}`));
+    const [naming = "", excluding = ""] = project === "unit" ? runs.toReversed() : runs;
+    const named: readonly string[] = naming.match(/(?<= )[a-z-]+\/\S+/g) ?? [];
+    const excluded = excluding.match(/(?<=--exclude=)[^ *]+/g)?.filter((path) => !naming.includes(`--exclude=${path}`));
+    expect(excluded).toEqual(named);
+    expect(named.filter((path) => !existsSync(join(repositoryRoot, path)))).toEqual([]);
+  }
+});
+
+test("prints the output of a stage only if it fails or on request, but always a missed target", () => {
+  setBench(3, "figures\nmissed  ratio");
+  expect(runTest("bench").stdout).toMatch(/^-- bench start .* passed, \d+ s\nmissed {2}ratio\n--/m);
+  expect(runTest("--verbose", "bench").stdout).toContain("figures");
+  setBench(1, "figures");
+  expect(runTest("bench").stdout).toContain("figures");
+});
+
+test("ignores exceeded speed limits of benchmarks, but not wrong results and errors", () => {
+  setBench(3, "missed  ratio");
+  expect(runTest("bench")).toMatchObject({ exitCode: 0, lastLine: "tests: 3 passed, 0 failed, 0 skipped" });
+  setBench(1, "BROKEN  events lost");
+  expect(runTest("bench")).toMatchObject({ exitCode: 1, lastLine: "tests: 0 passed, 3 failed, 0 skipped" });
+});
+
+test("runs all stages after a failure and returns an error code", () => {
+  machine.set("breaks", "tsc", "oxlint", "oxfmt", "knip");
+  setReport("unit", 1, "passed", "failed", "failed");
+  expect(runTest()).toMatchObject({ exitCode: 1, lastLine: "tests: 4 passed, 7 failed, 0 skipped" });
+  expect(machine.lines("log").map((line) => line.split(" ").slice(1, 2).join())).toEqual([
+    "run",
+    "tsc",
+    "oxlint",
+    "oxfmt",
+    "knip",
+    "knip",
+    "vitest",
+    "vitest",
+    "vitest",
+  ]);
+});
+
+test("uses Vitest's exit code if its report contains no failure", () => {
+  setReport("unit", 1, "passed");
+  expect(runTest("unit")).toMatchObject({ exitCode: 1, lastLine: "tests: 1 passed, 1 failed, 0 skipped" });
+});
+
+test("counts the failures of browser tests that run beside the lab tests", () => {
+  setReport("web", 1, "passed");
+  setReport("lab", 1, "passed", "failed");
+  expect(runTest("web", "lab")).toMatchObject({ exitCode: 1, lastLine: "tests: 2 passed, 2 failed, 0 skipped" });
+});
+
+test("counts a failure if the tests cannot be counted", () => {
+  machine.command("node", `if [ "$1" = --version ]; then echo v20.19.0; else exit 1; fi`);
+  expect(runTest("unit")).toMatchObject({ exitCode: 1, lastLine: "tests: 0 passed, 1 failed, 0 skipped" });
+});
+
+test("runs long tests only on request", () => {
+  const words = () => machine.lines("log").filter((line) => line.includes("vitest run"));
+  runTest("web", "lab");
+  expect(words()).toEqual([
+    expect.stringContaining(" --exclude=testing/end-to-end/src/faults.lab.test.ts"),
+    expect.stringContaining(" --exclude=testing/end-to-end/src/faults.lab.test.ts"),
+  ]);
+});
+
+const longList = readFileSync(join(repositoryRoot, "tools/repo-checks/long-tests.list"), "utf8").split("\n");
+const longFiles = longList.flatMap((line) => /^(?:testing |networks )?(\S+\.test\.ts)/.exec(line)?.[1] ?? []);
+
+test("lists the long parts without installing anything, and runs only the named ones", () => {
+  const { exitCode, stdout } = runTest("long", "--list");
+  expect({ exitCode, log: machine.lines("log") }).toEqual({ exitCode: 0, log: [] });
+  expect(stdout).toMatch(/^faults +failures during a migration$/m);
+  expect(runTest("long", "faults", "sleep-anywhere")).toMatchObject({
+    exitCode: 0,
+    lastLine: "tests: 2 passed, 0 failed, 0 skipped",
+  });
+  expect(machine.lines("log").filter((line) => /vitest run|simulates/.test(line))).toEqual([
+    expect.stringMatching(/--project lab .*json testing\/end-to-end\/src\/faults.lab.test.ts$/),
+    "simulates sleep-anywhere",
+  ]);
+  expect(runTest("long", "everything")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("long --list") });
+});
+
+test("all long parts together run each listed file, and each file exists", () => {
+  // Counting the tests of each part would start Node more than a hundred times.
+  machine.command("node", 'if [ "$1" = --version ]; then echo v20.19.0; else echo 1 0 0; fi');
+  expect(runTest("long").exitCode).toBe(0);
+  const runs = machine.lines("log").filter((line) => line.includes("vitest run"));
+  expect(runs.flatMap((line) => line.split(" ").filter((word) => word.endsWith(".test.ts"))).toSorted()).toEqual(
+    longFiles.toSorted(),
+  );
+  expect(longFiles.filter((file) => !existsSync(join(repositoryRoot, file)))).toEqual([]);
+});
+
+test("without root, skips, counts and explains only the lab tests", () => {
+  machine.set("uid", "1000");
+  const { exitCode, stdout, lastLine } = runTest("lab", "bench");
+  expect({ exitCode, lastLine }).toEqual({ exitCode: 0, lastLine: "tests: 3 passed, 0 failed, 2 skipped" });
+  expect(stdout).toMatch(/^-- vitest lab: SKIPPED, it needs root/m);
+});
+
+test("without a browser, skips and counts the tests of the web interface, and runs the lab tests", () => {
+  machine.set("installed", "tgt");
+  machine.set("known");
+  machine.command("chromium", undefined);
+  const { exitCode, stdout, lastLine } = runTest("web", "lab");
+  expect({ exitCode, lastLine }).toEqual({ exitCode: 0, lastLine: "tests: 1 passed, 0 failed, 2 skipped" });
+  expect(stdout).toMatch(/^-- vitest web: SKIPPED, chromium is missing/m);
+});
+
+test("skips the lab tests if packages cannot be installed, and stops if their installation fails", () => {
+  machine.set("installed");
+  machine.set("uid", "1000");
+  expect(runTest("unit", "lab")).toMatchObject({ exitCode: 0, lastLine: "tests: 2 passed, 0 failed, 3 skipped" });
+  machine.set("uid", "0");
+  machine.set("known", "tgt");
+  machine.set("fails");
+  const { exitCode, stdout } = runTest("unit", "lab");
+  expect(exitCode).toBe(1);
+  expect(stdout).not.toMatch(/^tests:/m);
+});
+
+test("runs a single part and installs only its packages", () => {
+  machine.set("installed");
+  expect(runTest("static").lastLine).toBe("tests: 5 passed, 0 failed, 0 skipped");
+  expect(runTest("unit").lastLine).toBe("tests: 2 passed, 0 failed, 1 skipped");
+  expect(machine.lines("log").filter((line) => line.startsWith("apt-get"))).toEqual([]);
+  expect(runTest("everything").exitCode).toBe(2);
+});
+
+test("the scripts are executable", () => {
+  for (const name of ["quickstart", "test", ".ci/run", "trunkline", "tools/install/apt-as-root"]) {
+    expect(() => accessSync(join(repositoryRoot, name), constants.X_OK)).not.toThrow();
+  }
+});
