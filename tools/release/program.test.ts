@@ -31,7 +31,7 @@ function loadedBy(...files: readonly string[]): readonly string[] {
 }
 
 describe("commands load only the packages that they need", () => {
-  it.each(["vm", "migrate", "move", "host", "balance", "batch"])(
+  it.each(["vms/vm", "vms/migrate", "vms/move", "hosts/host", "automation/balance", "vms/batch"])(
     "%s loads only the client of a running controller",
     (command) => {
       const loaded = loadedBy("run-program", `commands/${command}`);

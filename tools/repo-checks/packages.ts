@@ -47,7 +47,8 @@ const packages: Readonly<Record<string, Package>> = {
   ports: { mayUse: decisions, isPure: true },
   scheduler: { mayUse: decisions, isPure: true },
   api: { mayUse: decisions, isPure: false },
-  simulator: { mayUse: ["ports", ...decisions], isPure: false },
+  contracts: { mayUse: ["ports", ...decisions], isPure: true },
+  simulator: { mayUse: ["contracts", "ports", ...decisions], isPure: false },
   libvirt: { mayUse: [], isPure: false },
   openflow: { mayUse: [], isPure: false },
   ovsdb: { mayUse: [], isPure: false },
@@ -66,12 +67,12 @@ const packages: Readonly<Record<string, Package>> = {
   "crash-runs": { mayUse: simulationsUse, isPure: false },
   scenarios: { mayUse: ["crash-runs", "adapters", "api", ...simulationsUse], isPure: false },
   cli: { mayUse: commandsUse, isPure: false },
-  "end-to-end": { mayUse: ["cli", ...commandsUse], isPure: false },
+  "end-to-end": { mayUse: ["cli", "contracts", ...commandsUse], isPure: false },
 };
 
 /** The tests of these packages are one TypeScript project. A test may use every one of them, their fixtures, and the simulator. */
 const testedTogether: ReadonlySet<string> = new Set(["ports", "config", "store", "adapters", "controller", "server"]);
-const forTests = [...testedTogether, "simulator", "api", "scheduler", "report"];
+const forTests = [...testedTogether, "contracts", "simulator", "api", "scheduler", "report"];
 
 const scope = "@trunkline/";
 
@@ -137,7 +138,7 @@ function wrongPackage(
   const [used = "", ...inner] = specifier.slice(scope.length).split("/");
   if (furtherEntries[specifier.slice(scope.length)]?.includes(from) === true) return undefined;
   const isTestEntry = inner.join("/") === "testing";
-  if (isTestEntry && !isInTest) return `only tests and fixtures may import ${specifier}`;
+  if ((isTestEntry || used === "contracts") && !isInTest) return `only tests and fixtures may import ${specifier}`;
   if (inner.length > 0 && !isTestEntry) return `${specifier} is an inner file: import ${scope}${used}`;
   return allowed.has(used) ? undefined : `${from} must not import ${used}`;
 }

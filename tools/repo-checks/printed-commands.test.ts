@@ -31,7 +31,7 @@ test("all printed commands of the repository quote their insertions", () => {
 });
 
 test("the command line does not join the lines that it prints", () => {
-  const path = "packages/interfaces/cli/src/commands/vm.ts";
+  const path = "packages/interfaces/cli/src/commands/vms/vm.ts";
   expect(joinedLinesOf({ path, text: String.raw`printText(lines.join("\n"));` })).toHaveLength(1);
   expect(joinedLinesOf({ path, text: 'printText([names.join(", "), more]);' })).toEqual([]);
   expect(readFiles(isTypeScript).flatMap(joinedLinesOf)).toEqual([]);

@@ -9,13 +9,8 @@ import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { ContractHarness } from "@trunkline/ports/testing";
-import {
-  hypervisorContract,
-  hostEnvironmentContract,
-  transferContract,
-  vmPowerContract,
-} from "@trunkline/ports/testing";
+import type { ContractHarness } from "@trunkline/contracts";
+import { hypervisorContract, hostEnvironmentContract, transferContract, vmPowerContract } from "@trunkline/contracts";
 import { expectRunsOnceOn } from "./testing/faults.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;

@@ -15,7 +15,7 @@ import { hostName, vmId } from "@trunkline/model";
 import type { DiskMoveReport, MoveReport, StoragePlan } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { diskContract } from "@trunkline/ports/testing";
+import { diskContract } from "@trunkline/contracts";
 import { Backups } from "./testing/backups.fixture.ts";
 import { RunningCommand, documentIn } from "./testing/command.fixture.ts";
 import type { Death } from "./testing/dying-controller.fixture.ts";

@@ -10,7 +10,7 @@ import { hostName } from "@trunkline/model";
 import type { PowerAccess, PowerMethod } from "@trunkline/model";
 import type { PowerControl, PowerReading, World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { powerContract } from "@trunkline/ports/testing";
+import { powerContract } from "@trunkline/contracts";
 
 const isRoot = process.getuid?.() === 0;
 const name = `p${process.pid}`;

@@ -11,7 +11,7 @@ import { hostName } from "@trunkline/model";
 import type { RedfishAccess } from "@trunkline/model";
 import type { PowerControl, World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { powerContract } from "@trunkline/ports/testing";
+import { powerContract } from "@trunkline/contracts";
 
 const never = new AbortController().signal;
 const uuid = "4c4c4544-0042-4510-8054-b7c04f4a3232";

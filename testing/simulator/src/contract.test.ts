@@ -1,6 +1,6 @@
 /** The simulator fulfils the contract of the ports. The lab runs the same tests on real hosts. */
 import { describe, expect, it } from "vitest";
-import type { ContractHarness, PowerHarness } from "@trunkline/ports/testing";
+import type { ContractHarness, PowerHarness } from "@trunkline/contracts";
 import {
   diskContract,
   hostEnvironmentContract,
@@ -9,7 +9,7 @@ import {
   powerContract,
   transferContract,
   vmPowerContract,
-} from "@trunkline/ports/testing";
+} from "@trunkline/contracts";
 import { h1, h2, stageOf, twoHosts } from "./cluster/cluster.fixture.ts";
 import type { Stage } from "./cluster/cluster.fixture.ts";
 

@@ -1,4 +1,4 @@
-import { countText } from "./count-text.ts";
+import { countText } from "./text/count-text.ts";
 import type { CheckResult, Unknown } from "./records/check.ts";
 
 export const isBlocked = (checks: readonly CheckResult[]): boolean =>

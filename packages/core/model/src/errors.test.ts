@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { assert, InvariantError } from "./assert.ts";
-import { errorPage } from "./error-page.ts";
+import { errorPage } from "./error-page.fixture.ts";
 import { errorTable, messageOf, TrunklineError } from "./errors.ts";
 
 describe("an error", () => {

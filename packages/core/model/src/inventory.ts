@@ -3,7 +3,7 @@
  * belong here.
  */
 import type { HostName } from "./ids.ts";
-import type { PowerAccess } from "./power.ts";
+import type { PowerAccess } from "./hosts/power.ts";
 import type { StreamSecurity } from "./records/move.ts";
 import type { InventoryLink, PortRef } from "./records/network.ts";
 

@@ -23,38 +23,49 @@ export const commandGroups: readonly CommandGroup[] = [
     { commands: ["help"], load: async () => (await import("./commands/help.ts")).addHelpCommand },
   ]),
   ...under("Hosts and VMs:", [
-    { commands: ["host"], load: async () => (await import("./commands/host.ts")).addHostCommands },
-    { commands: ["vm"], load: async () => (await import("./commands/vm.ts")).addVmCommands },
+    { commands: ["host"], load: async () => (await import("./commands/hosts/host.ts")).addHostCommands },
+    { commands: ["vm"], load: async () => (await import("./commands/vms/vm.ts")).addVmCommands },
     { commands: ["find"], load: async () => (await import("./commands/find.ts")).addFindCommand },
-    { commands: ["manager"], load: async () => (await import("./commands/manager.ts")).addManagerCommands },
+    { commands: ["manager"], load: async () => (await import("./commands/hosts/manager.ts")).addManagerCommands },
   ]),
   ...under("Migration:", [
-    { commands: ["migrate"], load: async () => (await import("./commands/migrate.ts")).addMigrateCommand },
+    { commands: ["migrate"], load: async () => (await import("./commands/vms/migrate.ts")).addMigrateCommand },
     {
       commands: ["migration"],
       aliases: ["move"],
-      load: async () => (await import("./commands/move.ts")).addMoveCommands,
+      load: async () => (await import("./commands/vms/move.ts")).addMoveCommands,
     },
-    { commands: ["batch"], load: async () => (await import("./commands/batch.ts")).addBatchCommands },
-    { commands: ["bulk"], load: async () => (await import("./commands/bulk.ts")).addBulkCommands },
+    { commands: ["batch"], load: async () => (await import("./commands/vms/batch.ts")).addBatchCommands },
+    { commands: ["bulk"], load: async () => (await import("./commands/vms/bulk.ts")).addBulkCommands },
   ]),
   ...under("Cluster:", [
     {
       commands: ["balance"],
       aliases: ["drs"],
-      load: async () => (await import("./commands/balance.ts")).addBalanceCommand,
+      load: async () => (await import("./commands/automation/balance.ts")).addBalanceCommand,
     },
-    { commands: ["failover"], aliases: ["ha"], load: async () => (await import("./commands/ha.ts")).addHaCommands },
-    { commands: ["standby"], aliases: ["dpm"], load: async () => (await import("./commands/dpm.ts")).addDpmCommands },
-    { commands: ["rule"], load: async () => (await import("./commands/rule.ts")).addRuleCommands },
-    { commands: ["pool"], load: async () => (await import("./commands/pool.ts")).addPoolCommands },
-    { commands: ["automation"], load: async () => (await import("./commands/automation.ts")).addAutomationCommands },
+    {
+      commands: ["failover"],
+      aliases: ["ha"],
+      load: async () => (await import("./commands/automation/ha.ts")).addHaCommands,
+    },
+    {
+      commands: ["standby"],
+      aliases: ["dpm"],
+      load: async () => (await import("./commands/automation/dpm.ts")).addDpmCommands,
+    },
+    { commands: ["rule"], load: async () => (await import("./commands/automation/rule.ts")).addRuleCommands },
+    { commands: ["pool"], load: async () => (await import("./commands/automation/pool.ts")).addPoolCommands },
+    {
+      commands: ["automation"],
+      load: async () => (await import("./commands/automation/automation.ts")).addAutomationCommands,
+    },
   ]),
   ...under("Network and storage:", [
-    { commands: ["fabric"], load: async () => (await import("./commands/fabric.ts")).addFabricCommands },
-    { commands: ["switch"], load: async () => (await import("./commands/switch.ts")).addSwitchCommands },
-    { commands: ["disk"], load: async () => (await import("./commands/disk.ts")).addDiskCommands },
-    { commands: ["storage"], load: async () => (await import("./commands/storage.ts")).addStorageCommands },
+    { commands: ["fabric"], load: async () => (await import("./commands/network/fabric.ts")).addFabricCommands },
+    { commands: ["switch"], load: async () => (await import("./commands/network/switch.ts")).addSwitchCommands },
+    { commands: ["disk"], load: async () => (await import("./commands/storage/disk.ts")).addDiskCommands },
+    { commands: ["storage"], load: async () => (await import("./commands/storage/storage.ts")).addStorageCommands },
   ]),
   ...under("Monitoring:", [
     { commands: ["alarm"], load: async () => (await import("./commands/alarm.ts")).addAlarmCommands },
@@ -66,11 +77,11 @@ export const commandGroups: readonly CommandGroup[] = [
     { commands: ["user", "token"], load: async () => (await import("./commands/account.ts")).addAccountCommands },
     {
       commands: ["power-control"],
-      load: async () => (await import("./commands/power-control.ts")).addPowerControlCommands,
+      load: async () => (await import("./commands/hosts/power-control.ts")).addPowerControlCommands,
     },
     {
       commands: ["power-account"],
-      load: async () => (await import("./commands/power-account.ts")).addPowerAccountCommands,
+      load: async () => (await import("./commands/hosts/power-account.ts")).addPowerAccountCommands,
     },
     { commands: ["store"], load: async () => (await import("./commands/store.ts")).addStoreCommands },
     {
@@ -82,7 +93,7 @@ export const commandGroups: readonly CommandGroup[] = [
   ...under("Planning and testing:", [
     { commands: ["plan"], load: async () => (await import("./commands/plan.ts")).addPlanCommand },
     { commands: ["snapshot"], load: async () => (await import("./commands/snapshot.ts")).addSnapshotCommands },
-    { commands: ["simulate"], load: async () => (await import("./commands/simulate.ts")).addSimulateCommand },
-    { commands: ["lab"], load: async () => (await import("./commands/lab.ts")).addLabCommands },
+    { commands: ["simulate"], load: async () => (await import("./commands/trials/simulate.ts")).addSimulateCommand },
+    { commands: ["lab"], load: async () => (await import("./commands/trials/lab.ts")).addLabCommands },
   ]),
 ];

@@ -5,7 +5,7 @@ import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
-import { copyImage } from "./libvirt/copy-image.ts";
+import { copyImage } from "./libvirt/storage/copy-image.ts";
 import { moveDefinition } from "./libvirt/move-definition.ts";
 import type { DefinitionEnd } from "./libvirt/move-definition.ts";
 import { openTransfer } from "./libvirt/transfer.ts";

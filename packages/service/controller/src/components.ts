@@ -20,7 +20,7 @@ import type { MaintenanceController } from "./maintenance/maintenance-controller
 import type { BatchController } from "./moves/batch-controller.ts";
 import type { CutOffVms } from "./moves/cut-off-vms.ts";
 import type { MoveQueue } from "./moves/move-queue.ts";
-import type { RateLimiter } from "./moves/rate-limiter.ts";
+import type { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import type { NetworkLoop } from "./network/network-loop.ts";
 import type { PowerLoop } from "./power/power-loop.ts";
 import type { CpuEnforcer } from "./rules/cpu-enforcer.ts";

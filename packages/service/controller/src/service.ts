@@ -27,7 +27,7 @@ import {
   restartsNothing,
 } from "./default-settings.ts";
 import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
-import { VlanProofCache } from "./facts/vlan-proof-cache.ts";
+import { VlanProofCache } from "./facts/network/vlan-proof-cache.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
 import { Failover } from "./failover/failover.ts";
@@ -52,7 +52,7 @@ import { MoveQueue } from "./moves/move-queue.ts";
 import { MoveRequests } from "./moves/move-requests.ts";
 import { startVerdicts } from "./moves/planned-verdict.ts";
 import type { RestartCircumstances, VerdictOptions } from "./moves/planned-verdict.ts";
-import { RateLimiter } from "./moves/rate-limiter.ts";
+import { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
 import { FabricAccess } from "./network/fabric-view.ts";

@@ -18,7 +18,7 @@ import { bothText, countText, listText } from "../words.ts";
 import { bridgeName, carryGraph, otherEnd, overlayHub } from "./carry-graph.ts";
 import type { CarryEdge } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
-import { hiddenBypass } from "./hidden-bypass.ts";
+import { hiddenBypass } from "./gateways/hidden-bypass.ts";
 import { gatewaysOfNic } from "../gateway/nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 

@@ -8,7 +8,7 @@ import type { Device } from "../fabric.ts";
 import { memoryPath } from "../path/memory-path.ts";
 import { carries, endName } from "../ports.ts";
 import { countText, listText } from "../words.ts";
-import { isProvenBreak } from "./broken-flows.ts";
+import { isProvenBreak } from "./traffic/broken-flows.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
 import type { MoveSituation } from "./situation.ts";

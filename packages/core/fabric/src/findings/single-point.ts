@@ -5,7 +5,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import { bridgeName, carryGraph } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
-import { hiddenBypass } from "./hidden-bypass.ts";
+import { hiddenBypass } from "./gateways/hidden-bypass.ts";
 import type { MoveSituation } from "./situation.ts";
 import { soleLinksOf, solePaths } from "./sole-paths.ts";
 import { countText, listText } from "../words.ts";

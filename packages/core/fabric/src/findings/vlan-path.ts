@@ -7,7 +7,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Nic } from "../fabric.ts";
 import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
-import { brokenFlows } from "./broken-flows.ts";
+import { brokenFlows } from "./traffic/broken-flows.ts";
 import type { Finding } from "./finding.ts";
 import { doubtText, faultText } from "./nic-texts.ts";
 import { ordered } from "./ordered.ts";

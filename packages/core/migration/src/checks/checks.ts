@@ -3,31 +3,31 @@
  * `vm start` use the same checks.
  */
 import type { CheckResult, Severity } from "@trunkline/model";
-import { bridgesForward } from "./bridge-path.ts";
+import { bridgesForward } from "./network/bridge-path.ts";
 import { cpuCompatible, emulatorAgrees, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
-import { disksCopied, disksNotShared, encryptedDisksCopied } from "./disk-copy.ts";
-import { distance } from "./distance.ts";
+import { disksCopied, disksNotShared, encryptedDisksCopied } from "./storage/disk-copy.ts";
+import { distance } from "./network/distance.ts";
 import type { MoveFacts } from "./facts.ts";
 import { clockKept, reenlightenment } from "./guest-clock.ts";
-import { guestTrafficPasses } from "./guest-traffic.ts";
+import { guestTrafficPasses } from "./network/guest-traffic.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
-import { backingFilesTravel } from "./image-contents.ts";
+import { backingFilesTravel } from "./storage/image-contents.ts";
 import { listenersOpen } from "./listening.ts";
-import { migrationNetwork } from "./migration-network.ts";
+import { migrationNetwork } from "./network/migration-network.ts";
 import { nextStartPossible } from "./next-start.ts";
-import { nicsAttachable, withConnectedNics } from "./nic-attachment.ts";
+import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
 import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
-import { sharedFoldersOnTarget } from "./shared-folders.ts";
-import { snapshotsTravel } from "./snapshots.ts";
-import { disksReachable } from "./storage.ts";
-import { variablesNotOverwritten } from "./uefi-variables.ts";
+import { sharedFoldersOnTarget } from "./storage/shared-folders.ts";
+import { snapshotsTravel } from "./storage/snapshots.ts";
+import { disksReachable } from "./storage/storage.ts";
+import { variablesNotOverwritten } from "./storage/uefi-variables.ts";
 import { knownProblems } from "./version-checks.ts";
-import { comparedWithPackets, vlansReachTarget } from "./vlan-verdict.ts";
+import { comparedWithPackets, vlansReachTarget } from "./network/vlan-verdict.ts";
 
 export function checkMove(facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] {
   const results = [vmLocation(facts), ...checkPlace(facts), ...checkTransfer(facts)];

@@ -5,8 +5,8 @@ import { hostName, vmId } from "@trunkline/model";
 import type { HostFacts, VmDescription, VmDisk, VmNeeds, VmNic, VmSummary } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { known } from "./known.ts";
-import type { HostNetworking } from "./nic-facts.ts";
-import type { DiskProof, ImageIdentity } from "./storage-facts.ts";
+import type { HostNetworking } from "./network/nic-facts.ts";
+import type { DiskProof, ImageIdentity } from "./storage/storage-facts.ts";
 
 export const facts = (change: Partial<MoveFacts> = {}): MoveFacts => ({
   vm: vm(),

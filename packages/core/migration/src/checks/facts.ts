@@ -16,8 +16,8 @@ import type {
   VmSnapshot,
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
-import type { BridgePath, GuestTraffic, HostNetworking, VlanProof } from "./nic-facts.ts";
-import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage-facts.ts";
+import type { BridgePath, GuestTraffic, HostNetworking, VlanProof } from "./network/nic-facts.ts";
+import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage/storage-facts.ts";
 
 export interface MoveFacts {
   readonly vm: VmDescription;

@@ -13,11 +13,11 @@ import { snapshotCases } from "./cases/snapshots.fixture.ts";
 import { storageCases, targetImage } from "./cases/storage.fixture.ts";
 import { versionCases } from "./cases/version.fixture.ts";
 import { vlanCases } from "./cases/vlan.fixture.ts";
-import { diskCopiesOf } from "./disk-copy.ts";
+import { diskCopiesOf } from "./storage/disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
 import { disk, facts, proof, vm } from "./facts.fixture.ts";
 import { known, unknown } from "./known.ts";
-import type { LocalDisk, ImageIdentity } from "./storage-facts.ts";
+import type { LocalDisk, ImageIdentity } from "./storage/storage-facts.ts";
 
 /**
  * These commands read, create something new (libvirt refuses to overwrite existing objects), or change settings that

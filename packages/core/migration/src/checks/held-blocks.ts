@@ -1,8 +1,8 @@
 /** Keeps a block about the target's network in force while the facts that could disprove it cannot be read. */
 import type { CheckResult, CheckRule } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-import { bridgeOfNic } from "./nic-facts.ts";
-import type { FrameTest, VlanProof } from "./nic-facts.ts";
+import { bridgeOfNic } from "./network/nic-facts.ts";
+import type { FrameTest, VlanProof } from "./network/nic-facts.ts";
 
 export interface EarlierChecks {
   readonly at: string;

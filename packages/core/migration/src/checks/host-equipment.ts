@@ -5,7 +5,7 @@
 import { commandLine } from "@trunkline/model";
 import type { CheckResult, HostEquipment, HostSecret, VmNeeds, VmReferenceKind, VmSecret } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-import { sameFilters } from "./network-filters.ts";
+import { sameFilters } from "./network/network-filters.ts";
 
 export function equipmentOnTarget(facts: MoveFacts): readonly CheckResult[] {
   const { needs } = facts.vm;

@@ -6,8 +6,8 @@ import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
 import { listenersOpen } from "./listening.ts";
-import { nicsAttachable } from "./nic-attachment.ts";
-import { disksReachable } from "./storage.ts";
+import { nicsAttachable } from "./network/nic-attachment.ts";
+import { disksReachable } from "./storage/storage.ts";
 
 const rule = "stored-definition";
 

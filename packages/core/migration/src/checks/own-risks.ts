@@ -5,7 +5,7 @@ import { worstFirst } from "./checks.ts";
 import { cpuFix, openEndedCpuModes } from "./compute.ts";
 import type { MoveFacts } from "./facts.ts";
 import { optionalRiskMark } from "./held-blocks.ts";
-import { leavesProvenVlan } from "./vlan-trunked.ts";
+import { leavesProvenVlan } from "./network/vlan-trunked.ts";
 
 /** Load balancing and standby are optional, so they risk neither the VM nor a network that is known to work. */
 export function withoutOptionalRisks(facts: MoveFacts, checks: readonly CheckResult[]): readonly CheckResult[] {

@@ -9,7 +9,7 @@ import type {
 } from "@trunkline/model";
 import { worstFirst } from "../checks/checks.ts";
 import type { Known } from "../checks/known.ts";
-import type { DiskUsers } from "../checks/storage-facts.ts";
+import type { DiskUsers } from "../checks/storage/storage-facts.ts";
 
 export interface DiskMoveFacts {
   readonly vm: Pick<VmDescription, "name" | "job" | "needs">;

@@ -1,6 +1,6 @@
 /**
  * One move as a state machine: `step(state, event)` returns the next state and the effects to carry out. It is pure, defined for
- * every pair of state and event, and all data is JSON. `controller/src/moves/run-state-machine.ts` runs it.
+ * every pair of state and event, and all data is JSON. `controller/src/moves/copy/run-state-machine.ts` runs it.
  *
  * Duties of the runner:
  * 1. Start with `initialState` and the event `start`.

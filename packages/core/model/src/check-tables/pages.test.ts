@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { holdKinds } from "../host-hold.ts";
+import { holdKinds } from "../hosts/host-hold.ts";
 import { alarmTable } from "../records/alarm-table.ts";
 import type { CheckRow } from "./row.ts";
 import { checkTables } from "./tables.ts";

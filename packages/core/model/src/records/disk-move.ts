@@ -1,6 +1,6 @@
 /** A disk move copies a disk of a VM to another place on the same host, and then switches the VM to the copy. */
 import { z } from "zod";
-import type { ImageObservation } from "../disk-identity.ts";
+import type { ImageObservation } from "../vms/disk-identity.ts";
 import type { HostName, VmId } from "../ids.ts";
 import { checkSchema } from "./check.ts";
 import { askedSchema } from "./move.ts";

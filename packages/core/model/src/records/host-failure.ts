@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { failoverAutomations } from "../host-failure.ts";
+import { failoverAutomations } from "../hosts/host-failure.ts";
 import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { powerOrderSchema } from "./standby.ts";

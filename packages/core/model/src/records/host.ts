@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { holdKinds, holdOwners } from "../host-hold.ts";
+import { holdKinds, holdOwners } from "../hosts/host-hold.ts";
 import { hostNameText, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { hostManagerSchema } from "./manager.ts";

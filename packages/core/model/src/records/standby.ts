@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { PowerMethod } from "../power.ts";
+import type { PowerMethod } from "../hosts/power.ts";
 import { hostFiguresSchema, standbyPhaseSchema } from "./host.ts";
 import { hostNameText, parentField, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";

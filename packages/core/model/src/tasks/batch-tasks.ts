@@ -1,5 +1,5 @@
 /** Describes batches of migrations and actions on many VMs as tasks. */
-import { countText } from "../count-text.ts";
+import { countText } from "../text/count-text.ts";
 import type { Batch } from "../records/batch.ts";
 import type { BulkAction, BulkTask } from "../records/bulk-task.ts";
 import type { TaskRecord } from "../records/task.ts";

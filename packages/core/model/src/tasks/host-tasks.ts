@@ -2,8 +2,8 @@
  * Describes evacuations, standby and failover as tasks. The record of a host keeps only the present state, so the end
  * of these tasks is derived from the change of the record.
  */
-import { countText } from "../count-text.ts";
-import type { HostRecord } from "../host-record.ts";
+import { countText } from "../text/count-text.ts";
+import type { HostRecord } from "../hosts/host-record.ts";
 import type { Evacuation } from "../records/evacuation.ts";
 import type { HostFailure, VmRestart } from "../records/host-failure.ts";
 import type { HostStandby } from "../records/standby.ts";

@@ -1,4 +1,4 @@
-import { countText } from "../count-text.ts";
+import { countText } from "../text/count-text.ts";
 import type { TaskRecord, TaskState } from "../records/task.ts";
 import type { UpdateRun } from "../records/update-run.ts";
 import { newTask, taskId, withReason } from "./task.ts";

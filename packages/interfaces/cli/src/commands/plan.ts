@@ -7,7 +7,7 @@ import type { GlobalOptions } from "../context.ts";
 import { printExportedPlan } from "../output/exported-plan.ts";
 import { clusterPlanText } from "../output/plan-text.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { thresholdOf } from "./threshold.ts";
+import { thresholdOf } from "./automation/threshold.ts";
 import { paragraphs } from "../output/lines.ts";
 
 interface PlanCommandOptions extends GlobalOptions {

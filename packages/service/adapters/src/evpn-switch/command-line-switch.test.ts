@@ -2,7 +2,7 @@
  * Leaf switches of three vendors with the same two VMs, one at a local port and one behind another leaf. The tables
  * have the columns from the vendors' documentation.
  */
-import { evpnContract } from "@trunkline/ports/testing";
+import { evpnContract } from "@trunkline/contracts";
 import { describe, expect, it } from "vitest";
 import type { HostShell } from "../shell/host-shell.ts";
 import { commandLineSwitch } from "./command-line-switch.ts";

@@ -1,6 +1,6 @@
 /** Recorded output of a leaf and a border switch with FRR 8.4.4. */
 import { readFileSync } from "node:fs";
-import { evpnContract } from "@trunkline/ports/testing";
+import { evpnContract } from "@trunkline/contracts";
 import { describe, expect, it } from "vitest";
 import type { HostShell } from "../shell/host-shell.ts";
 import { frrSwitch } from "./frr-switch.ts";

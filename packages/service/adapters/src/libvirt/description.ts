@@ -1,7 +1,7 @@
 import type { DomainCpu, DomainDescription, DomainReference, DomainNic } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { GuestCpu, VmDescription, VmNic } from "@trunkline/model";
-import { diskOf } from "./describe-disks.ts";
+import { diskOf } from "./storage/describe-disks.ts";
 import { hostDevicesOf, hostFilesOf, needsOf } from "./describe-needs.ts";
 import { variablesPathOf } from "./variables-path.ts";
 

@@ -1,7 +1,7 @@
 import { encodeAnswer, remoteErrorCode } from "@trunkline/libvirt";
 import { expect, onTestFinished, test } from "vitest";
 import { LibvirtHypervisor } from "./hypervisor.ts";
-import { resolveSource } from "./images-in-use.ts";
+import { resolveSource } from "./storage/images-in-use.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { SmallLibvirt } from "./small-libvirt.fixture.ts";
 

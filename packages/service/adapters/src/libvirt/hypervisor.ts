@@ -69,16 +69,16 @@ import type {
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { withoutTargetChoices } from "./target-choices.ts";
-import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./checkpoints.ts";
+import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./storage/checkpoints.ts";
 import { commonCpu, compareCpu, hostCpuOf, processorOf } from "./compare-cpu.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
-import { openConsole } from "./consoles.ts";
-import type { ConsoleHost } from "./consoles.ts";
+import { openConsole } from "./guest/consoles.ts";
+import type { ConsoleHost } from "./guest/consoles.ts";
 import { controlCpu } from "./cpu-control.ts";
 import { defineVm, undefineVm } from "./definitions.ts";
 import { describe } from "./description.ts";
-import { measureDirtyRate } from "./dirty-rate.ts";
-import { unreportedFreeBytes } from "./free-memory.ts";
+import { measureDirtyRate } from "./guest/dirty-rate.ts";
+import { unreportedFreeBytes } from "./guest/free-memory.ts";
 import {
   cancelDiskCopy,
   diskFlushes,
@@ -89,26 +89,26 @@ import {
   storeLiveDisk,
   switchDisk,
   usesImage,
-} from "./disk-jobs.ts";
+} from "./storage/disk-jobs.ts";
 import { withDriverLinks } from "./driver-links.ts";
 import { equipmentFor } from "./equipment.ts";
 import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
 import { figuresOf, progressOf } from "./figures.ts";
-import { guestAddressesOf } from "./guest-addresses.ts";
-import { diskWaitsOf } from "./disk-waits.ts";
-import { guestSignsOf, isGuestFrozen, resetVm } from "./guest-signs.ts";
-import { guestSystemOf } from "./guest-system.ts";
-import { guestVlansOf } from "./guest-vlans.ts";
-import { imagesInUse } from "./images-in-use.ts";
+import { guestAddressesOf } from "./guest/guest-addresses.ts";
+import { diskWaitsOf } from "./storage/disk-waits.ts";
+import { guestSignsOf, isGuestFrozen, resetVm } from "./guest/guest-signs.ts";
+import { guestSystemOf } from "./guest/guest-system.ts";
+import { guestVlansOf } from "./guest/guest-vlans.ts";
+import { imagesInUse } from "./storage/images-in-use.ts";
 import { askMonitor } from "./monitor.ts";
 import type { Ask } from "./monitor.ts";
 import { networksOf } from "./networks.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
-import { activeImages, openDisks } from "./active-images.ts";
-import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
-import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
-import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
+import { activeImages, openDisks } from "./storage/active-images.ts";
+import { createVolume, diskSizes, removeVolume, roomFor } from "./storage/storage.ts";
+import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./storage/snapshots.ts";
+import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage/storage-pools.ts";
 import { catchUp, resumeVm } from "./resume-vm.ts";
 import { runningEmulatorOf } from "./running-emulator.ts";
 import { startVm } from "./start-timeout.ts";

@@ -20,7 +20,7 @@ import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { hostError, remoteCodeOf } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
-import { activateDisks } from "./activate-disks.ts";
+import { activateDisks } from "./storage/activate-disks.ts";
 import { askMonitor } from "./monitor.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { startError, startTimeoutMs } from "./start-timeout.ts";

@@ -2,7 +2,7 @@ import { parseDomain } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { expect, it } from "vitest";
 import { describe } from "./description.ts";
-import { imagesOf } from "./images-in-use.ts";
+import { imagesOf } from "./storage/images-in-use.ts";
 
 const type = "<type arch='x86_64'>hvm</type>";
 const asked = { snapshotCount: 0, job: "none", memoryInUseBytes: undefined, ramBlockBytes: undefined } as const;

@@ -15,7 +15,7 @@ import {
 import type { Connection, EndpointAnswers } from "@trunkline/libvirt";
 import { holdsMemory, vmId } from "@trunkline/model";
 import { withoutTargetChoices } from "./target-choices.ts";
-import { diskOf } from "./describe-disks.ts";
+import { diskOf } from "./storage/describe-disks.ts";
 import { powerOf, reasonOf } from "./domain-state.ts";
 import { resumeVm } from "./resume-vm.ts";
 import { SmallLibvirt, uuidOf } from "./small-libvirt.fixture.ts";

@@ -3,7 +3,7 @@
  * VLANs.
  */
 import { describe, expect, it } from "vitest";
-import { switchContract } from "@trunkline/ports/testing";
+import { switchContract } from "@trunkline/contracts";
 import type { HostShell } from "../shell/host-shell.ts";
 import { linuxSwitchReader } from "./linux-switch-reader.ts";
 

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { switchContract } from "@trunkline/ports/testing";
+import { switchContract } from "@trunkline/contracts";
 import { openVSwitchReader } from "./open-vswitch-reader.ts";
 
 const clauses = switchContract.map(({ duty, check }) => [duty, check] as const);

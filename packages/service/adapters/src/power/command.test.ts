@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
-import { powerContract } from "@trunkline/ports/testing";
-import type { PowerHarness } from "@trunkline/ports/testing";
+import { powerContract } from "@trunkline/contracts";
+import type { PowerHarness } from "@trunkline/contracts";
 import { systemClock } from "../system/system-clock.ts";
 import { CommandControl } from "./command.ts";
 

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SnmpAccess, SnmpLogin } from "@trunkline/model";
-import { switchContract } from "@trunkline/ports/testing";
+import { switchContract } from "@trunkline/contracts";
 import { columns, scalars } from "./columns.ts";
 import { expectedOf, recordingOf, recordings, whySkipped } from "./recordings.fixture.ts";
 import { snmpReader } from "./snmp-reader.ts";

@@ -9,13 +9,13 @@ import { TrunklineError } from "@trunkline/model";
 import type { BalanceAutomation, BalancePlan, HostName, Snapshot, VmId } from "@trunkline/model";
 import type { JournalMove, Store, World } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { BalanceSpec } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
-import type { RateLimiter } from "../moves/rate-limiter.ts";
+import type { RateLimiter } from "../moves/copy/rate-limiter.ts";
 import { controllerLimits } from "../limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 

@@ -15,9 +15,9 @@ import type {
 } from "@trunkline/model";
 import type { Definitions, HypervisorEvent, World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
-import { SharedFolders } from "../facts/disk-folders.ts";
+import { SharedFolders } from "../facts/disks/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
-import { identifyDisks } from "../facts/disk-identity.ts";
+import { identifyDisks } from "../facts/disks/disk-identity.ts";
 import { backupOf } from "./backup-record.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
 import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";

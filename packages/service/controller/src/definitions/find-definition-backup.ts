@@ -2,7 +2,7 @@ import type { DiskMoveState } from "@trunkline/migration";
 import { commandLine } from "@trunkline/model";
 import type { BackedUpDisk, BackedUpVm, VmId } from "@trunkline/model";
 import type { JournalDiskMove, Store } from "@trunkline/ports";
-import { nameOf } from "../facts/disk-identity.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
 
 /**
  * Returns the stored definition of a VM. The journal of a disk move that has not ended shows whether the definition

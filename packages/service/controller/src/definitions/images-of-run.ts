@@ -1,7 +1,7 @@
 /** Records which images a running VM uses, and which are therefore outdated. Pure. */
 import type { ImagesOfRun, VmDescription, VmDisk } from "@trunkline/model";
-import { nameOf } from "../facts/disk-identity.ts";
-import { isWrittenTo } from "../facts/disk-place.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
+import { isWrittenTo } from "../facts/disks/disk-place.ts";
 
 const limits = {
   /** Number of outdated images to remember. Each nightly snapshot can add one for each disk. */

@@ -1,7 +1,7 @@
 /** Decides whether a VM may start on another host with that host's copy of its disks. Pure. */
 import type { DiskProof, LayerProof } from "@trunkline/migration";
-import { nameOf } from "../facts/disk-identity.ts";
-import { isLocalType, isWrittenTo } from "../facts/disk-place.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
+import { isLocalType, isWrittenTo } from "../facts/disks/disk-place.ts";
 import type { DiskChange, HostName, BackedUpDisk, BackedUpImage, BackedUpVm, VmDisk } from "@trunkline/model";
 
 export function whyDisksUnverified(vm: BackedUpVm, change: DiskChange | undefined, lastHost: HostName): string | null {

@@ -1,6 +1,6 @@
 /** Keeps the identity of an image when a later read fails, as it does while a host is losing its storage. */
 import type { BackedUpImage, BackedUpVm } from "@trunkline/model";
-import { nameOf } from "../facts/disk-identity.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
 
 const isUnidentified = ({ image }: BackedUpImage): boolean => image?.place.kind === "unseen";
 

@@ -18,9 +18,9 @@ import type {
 } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles, Inode, Overlay, World } from "@trunkline/ports";
-import { nameOf, pathOf } from "../facts/disk-identity.ts";
-import { isLocalType } from "../facts/disk-place.ts";
-import { folderOf } from "../facts/identify-files.ts";
+import { nameOf, pathOf } from "../facts/disks/disk-identity.ts";
+import { isLocalType } from "../facts/disks/disk-place.ts";
+import { folderOf } from "../facts/disks/identify-files.ts";
 import { namesIn, writtenDisks } from "./images-of-run.ts";
 
 const limits = {

@@ -5,9 +5,9 @@
 import { grouped } from "@trunkline/model";
 import type { HostName, SecondDefinition, Snapshot, VmDisk, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { compareBackings } from "../facts/disk-compare.ts";
-import { nameOf } from "../facts/disk-identity.ts";
-import { isWrittenTo } from "../facts/disk-place.ts";
+import { compareBackings } from "../facts/disks/disk-compare.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
+import { isWrittenTo } from "../facts/disks/disk-place.ts";
 import { vmLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 

@@ -4,7 +4,7 @@ import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@tr
 import { sharedLimits } from "@trunkline/ports";
 import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
-import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
+import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import { withNewPasswords } from "./new-passwords.ts";
 

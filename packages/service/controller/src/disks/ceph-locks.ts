@@ -4,7 +4,7 @@
  */
 import type { Snapshot, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { isCephImage } from "../facts/network-disks.ts";
+import { isCephImage } from "../facts/disks/network-disks.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import type { DisksOf } from "./stall-watch.ts";
 

@@ -13,8 +13,8 @@ import type {
   World,
 } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { readFileNeeds } from "../facts/disk-users.ts";
-import { placeOfCephImage } from "../facts/network-disks.ts";
+import { readFileNeeds } from "../facts/disks/disk-users.ts";
+import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
 import { createImage, isUnlistedFile, removeImage } from "./image-files.ts";

@@ -14,8 +14,8 @@ import type {
 } from "@trunkline/model";
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import { identifyFiles } from "../facts/identify-files.ts";
-import { arrivingOn } from "../facts/local-disks.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
+import { arrivingOn } from "../facts/disks/local-disks.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";

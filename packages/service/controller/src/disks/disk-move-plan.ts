@@ -11,9 +11,9 @@ import type {
 } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { DiskImageRef, DiskJobs, DiskSize, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
-import { identifyFiles } from "../facts/identify-files.ts";
-import { isInCephPool } from "../facts/network-disks.ts";
-import { readDiskSizes } from "../facts/stalled-storage.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
+import { isInCephPool } from "../facts/disks/network-disks.ts";
+import { readDiskSizes } from "../facts/disks/stalled-storage.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { takesNewImages } from "./inspect-pools.ts";
 import { planOfflineCopy, requireLockable } from "./offline-copy.ts";

@@ -3,7 +3,7 @@ import { reservedBytes } from "@trunkline/migration";
 import type { DiskMoveRequest, MoveFailure, NetworkBacking } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { usableRoomFor } from "../facts/usable-room.ts";
+import { usableRoomFor } from "../facts/disks/usable-room.ts";
 
 const limits = {
   pollMs: 5_000,

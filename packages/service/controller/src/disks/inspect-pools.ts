@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { remembered } from "@trunkline/model";
 import type { FolderProof, HostName, ImageObservation, NetworkBacking } from "@trunkline/model";
 import type { CephImages, CephPoolSpace, StoragePoolReading, World } from "@trunkline/ports";
-import { identifyFiles } from "../facts/identify-files.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
 
 export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive" | "ceph"> {
   readonly host: HostName;

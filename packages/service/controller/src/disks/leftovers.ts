@@ -8,10 +8,10 @@ import { TrunklineError, remembered } from "@trunkline/model";
 import type { DiskLeftover, HostName, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { compareImages } from "../facts/disk-compare.ts";
-import { neededImages } from "../facts/host-images.ts";
-import { identifyFiles } from "../facts/identify-files.ts";
-import { placeOfCephImage } from "../facts/network-disks.ts";
+import { compareImages } from "../facts/disks/disk-compare.ts";
+import { neededImages } from "../facts/disks/host-images.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
+import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import { removeImage } from "./image-files.ts";
 import { reasonsToKeep } from "./reasons-to-keep.ts";
 

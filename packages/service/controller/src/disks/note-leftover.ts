@@ -1,8 +1,8 @@
 import type { MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
-import { identifyFiles } from "../facts/identify-files.ts";
-import { placeOfCephImage } from "../facts/network-disks.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
+import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import type { LeftFile } from "../state/move-observer.ts";
 
 /**

@@ -4,7 +4,7 @@ import { TrunklineError, hostName } from "@trunkline/model";
 import type { VmObservation } from "@trunkline/model";
 import type { DiskImageRef, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
-import { usableRoomFor } from "../facts/usable-room.ts";
+import { usableRoomFor } from "../facts/disks/usable-room.ts";
 import { planDiskMove } from "./disk-move-plan.ts";
 import { poolsOn } from "./inspect-pools.ts";
 

@@ -2,7 +2,7 @@ import { isInStandby, messageOf } from "@trunkline/model";
 import type { HostName, SilentHost, Snapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmDisks, World } from "@trunkline/ports";
-import { stallTestOf } from "../facts/stalled-storage.ts";
+import { stallTestOf } from "../facts/disks/stalled-storage.ts";
 import { poolsOn } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
 

@@ -7,13 +7,13 @@ import { commandLine } from "@trunkline/model";
 import type { DiskLeftover, ImagePlace, NetworkBacking, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
-import { compareImages } from "../facts/disk-compare.ts";
-import { isCephImage, placeOfCephImage } from "../facts/network-disks.ts";
-import { nameOf, pathOf } from "../facts/disk-identity.ts";
-import { identifyFiles } from "../facts/identify-files.ts";
-import { isUnchangedFile } from "../facts/disk-place.ts";
-import { readFileNeeds } from "../facts/disk-users.ts";
-import type { ImageSurvey } from "../facts/host-images.ts";
+import { compareImages } from "../facts/disks/disk-compare.ts";
+import { isCephImage, placeOfCephImage } from "../facts/disks/network-disks.ts";
+import { nameOf, pathOf } from "../facts/disks/disk-identity.ts";
+import { identifyFiles } from "../facts/disks/identify-files.ts";
+import { isUnchangedFile } from "../facts/disks/disk-place.ts";
+import { readFileNeeds } from "../facts/disks/disk-users.ts";
+import type { ImageSurvey } from "../facts/disks/host-images.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
 export interface LeftoverQuestion {

@@ -5,7 +5,7 @@
 import { grouped } from "@trunkline/model";
 import type { DiskBacking, HostName, Snapshot, VmDisk, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { storageAnswers, storageOf } from "../facts/stalled-storage.ts";
+import { storageAnswers, storageOf } from "../facts/disks/stalled-storage.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 
 const limits = {

@@ -13,9 +13,9 @@ import type {
 } from "@trunkline/model";
 import type { VmDisks } from "@trunkline/ports";
 import { fullAt, growthPerDay } from "@trunkline/scheduler";
-import { isWrittenTo } from "../facts/disk-place.ts";
-import { nameOf } from "../facts/disk-identity.ts";
-import { isCephImage, isInCephPool } from "../facts/network-disks.ts";
+import { isWrittenTo } from "../facts/disks/disk-place.ts";
+import { nameOf } from "../facts/disks/disk-identity.ts";
+import { isCephImage, isInCephPool } from "../facts/disks/network-disks.ts";
 import { withProofs } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
 

@@ -13,28 +13,28 @@ import type {
   VmSummary,
 } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
-import { compareCpu } from "./compare-cpu.ts";
-import { tryDisk } from "./disk-proofs.ts";
+import { compareCpu } from "./host/compare-cpu.ts";
+import { tryDisk } from "./disks/disk-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
-import { hostNeedsFound } from "./host-needs.ts";
-import { hostSettings } from "./host-settings.ts";
-import { inspectDisks } from "./local-disks.ts";
-import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
-import { migrationPortTest } from "./migration-ports.ts";
-import type { StoredDisks } from "./local-disks.ts";
-import { usersOfVariables } from "./disk-users.ts";
-import { namedImages } from "./host-images.ts";
-import { inspectNics } from "./inspect-nics.ts";
-import type { PlanView } from "./plan-network.ts";
+import { hostNeedsFound } from "./host/host-needs.ts";
+import { hostSettings } from "./host/host-settings.ts";
+import { inspectDisks } from "./disks/local-disks.ts";
+import { chooseMigrationPath, overNetwork } from "./network/migration-path.ts";
+import { migrationPortTest } from "./network/migration-ports.ts";
+import type { StoredDisks } from "./disks/local-disks.ts";
+import { usersOfVariables } from "./disks/disk-users.ts";
+import { namedImages } from "./disks/host-images.ts";
+import { inspectNics } from "./network/inspect-nics.ts";
+import type { PlanView } from "./network/plan-network.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
-import { inspectSnapshots } from "./inspect-snapshots.ts";
+import { inspectSnapshots } from "./disks/inspect-snapshots.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { inspectNextStart } from "./next-start.ts";
 import { lostInRestart, readVmParts } from "./vm-parts.ts";
 import type { VmParts } from "./vm-parts.ts";
-import type { VlanProofCache } from "./vlan-proof-cache.ts";
+import type { VlanProofCache } from "./network/vlan-proof-cache.ts";
 
 const limits = {
   /** Attempts to read a VM's state from a host that answers other queries. */

@@ -3,8 +3,8 @@ import type { MoveFacts } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { tryDisk } from "./disk-proofs.ts";
-import { hostNeedsFound } from "./host-needs.ts";
+import { tryDisk } from "./disks/disk-proofs.ts";
+import { hostNeedsFound } from "./host/host-needs.ts";
 import { neededAtNextStart } from "./vm-parts.ts";
 import type { VmParts } from "./vm-parts.ts";
 

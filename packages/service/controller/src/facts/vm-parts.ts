@@ -8,7 +8,7 @@ import type { ImageContents, VmDescription, VmDisk, VmSnapshot, VmSummary } from
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, Hypervisor, StoredDefinition, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { nameOf, pathOf } from "./disk-identity.ts";
+import { nameOf, pathOf } from "./disks/disk-identity.ts";
 
 export interface VmParts {
   readonly isOff: boolean;

@@ -5,7 +5,7 @@ import type { Snapshot, VmDescription } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { expect, test } from "vitest";
 import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
-import { compareCpu } from "../facts/compare-cpu.ts";
+import { compareCpu } from "../facts/host/compare-cpu.ts";
 import { cpuBaselineOf } from "./cpu-baseline.ts";
 
 const never = new AbortController().signal;

@@ -5,7 +5,7 @@ import { holdsMemory, hostName, hostNamed, isOlder } from "@trunkline/model";
 import type { CpuBaseline, HostName, ProcessorGroup, Snapshot, TiedVm, Version, VmObservation } from "@trunkline/model";
 import type { GuestKind, Hypervisor, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { compareCpu } from "../facts/compare-cpu.ts";
+import { compareCpu } from "../facts/host/compare-cpu.ts";
 
 type Hosts = Pick<World, "system" | "inventory" | "hypervisor">;
 type Unchecked = CpuBaseline["unchecked"][number];

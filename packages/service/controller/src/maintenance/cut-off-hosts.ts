@@ -11,7 +11,7 @@ import { repeat } from "@trunkline/ports";
 import type { ServiceLog, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
-import { readBridgeLinks } from "../facts/bridge-links.ts";
+import { readBridgeLinks } from "../facts/network/bridge-links.ts";
 import { controllerLimits } from "../limits.ts";
 import type { MaintenanceController } from "./maintenance-controller.ts";
 

@@ -1,11 +1,11 @@
 import type { ReadSnapshot } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
-import { runStateMachine } from "./run-state-machine.ts";
-import type { MoveRun } from "./run-state-machine.ts";
+import { runStateMachine } from "./copy/run-state-machine.ts";
+import type { MoveRun } from "./copy/run-state-machine.ts";
 import { scriptedWorld } from "./scripted-world.fixture.ts";
 import type { Script, ScriptedWorld } from "./scripted-world.fixture.ts";
 import { noteDefinition } from "./stored-definition.ts";
-import { settleInterrupted } from "./transfer-and-verify.ts";
+import { settleInterrupted } from "./copy/transfer-and-verify.ts";
 
 const never = new AbortController().signal;
 const observer = { phase: () => undefined, progress: () => undefined, remark: () => undefined };

@@ -14,17 +14,17 @@ import type {
 import { refuseHeld } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
 import type { Journal, World } from "@trunkline/ports";
-import { transferAndVerify } from "./transfer-and-verify.ts";
+import { transferAndVerify } from "./copy/transfer-and-verify.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove, MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import { reportOf } from "./report.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
-import type { RateLimiter } from "./rate-limiter.ts";
+import type { RateLimiter } from "./copy/rate-limiter.ts";
 
 export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly world: World;

@@ -24,7 +24,7 @@ import type {
   VmId,
 } from "@trunkline/model";
 import type { Journal, World } from "@trunkline/ports";
-import { evpnMoves } from "../facts/evpn-moves.ts";
+import { evpnMoves } from "../facts/network/evpn-moves.ts";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
@@ -34,7 +34,7 @@ import { judgeStopped } from "./judge-stopped.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
 import { controllerLimits } from "../limits.ts";
-import { idleProcessorsOf } from "./idle-processors.ts";
+import { idleProcessorsOf } from "./copy/idle-processors.ts";
 import { followersOf } from "./followers.ts";
 import { isOwnVm } from "../hosts/own-vm.ts";
 

@@ -13,9 +13,9 @@ import type {
 } from "@trunkline/model";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { StoredDisks } from "../facts/local-disks.ts";
-import type { PlanView } from "../facts/plan-network.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import type { StoredDisks } from "../facts/disks/local-disks.ts";
+import type { PlanView } from "../facts/network/plan-network.ts";
+import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 
 export interface JudgedMove {
   readonly request: MoveRequest;

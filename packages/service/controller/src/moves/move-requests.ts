@@ -7,7 +7,7 @@ import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
-import { freeMemoryOf } from "../facts/free-memory.ts";
+import { freeMemoryOf } from "../facts/host/free-memory.ts";
 import { cheaperTimeOf } from "./cheaper-time.ts";
 import { requestWithTarget } from "./choose-target.ts";
 import { chooseVm } from "../state/choose-vm.ts";

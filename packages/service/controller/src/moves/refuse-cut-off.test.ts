@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { MoveReport, Snapshot } from "@trunkline/model";
 import type { JournalMove, World } from "@trunkline/ports";
-import { JumpingClock } from "../facts/vlan-network.fixture.ts";
+import { JumpingClock } from "../facts/network/vlan-network.fixture.ts";
 import { CutOffVms } from "./cut-off-vms.ts";
 import type { CorrectedJournal } from "./cut-off-vms.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";

@@ -13,7 +13,7 @@ import type {
 } from "@trunkline/model";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures } from "@trunkline/ports";
-import type { AutoCancelReason, MoveRun } from "./run-state-machine.ts";
+import type { AutoCancelReason, MoveRun } from "./copy/run-state-machine.ts";
 import { judgeReach } from "./verify/reach.ts";
 import type { VerificationResult } from "./verify/verification.ts";
 

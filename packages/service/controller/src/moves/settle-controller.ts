@@ -7,7 +7,7 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import type { MoveObserver } from "../state/move-observer.ts";
-import { settleInterrupted } from "./transfer-and-verify.ts";
+import { settleInterrupted } from "./copy/transfer-and-verify.ts";
 import { interruptedMove } from "../state/unfinished-moves.ts";
 import type { InterruptedMove, UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";

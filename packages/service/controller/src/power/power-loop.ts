@@ -38,7 +38,7 @@ import { canSleepAndWake, gatherPower } from "./power-plan.ts";
 import type { PowerConfig } from "./power-plan.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat } from "@trunkline/ports";
-import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import { vmsInCooldown } from "../balance/balance-plan.ts";
 import type { BalanceSettings } from "../balance/balance-loop.ts";
 

@@ -4,7 +4,7 @@ import type { HostName, Snapshot, VmNic } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 
 const limits = {

@@ -31,7 +31,7 @@ import type {
   VmDisk,
 } from "@trunkline/model";
 import { sharedLimits, managedError } from "@trunkline/ports";
-import { freeMemoryOf } from "../facts/free-memory.ts";
+import { freeMemoryOf } from "../facts/host/free-memory.ts";
 import type {
   HypervisorEvent,
   Store,
@@ -44,7 +44,7 @@ import type {
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
 import { GuestAddressCache } from "../hosts/guest-address-cache.ts";
-import { guestByAddress } from "../facts/guest-by-address.ts";
+import { guestByAddress } from "../facts/network/guest-by-address.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -52,7 +52,7 @@ import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { moveDefinitionWithFiles, readVmFiles } from "../definitions/vm-files.ts";
-import { readDiskSizes } from "../facts/stalled-storage.ts";
+import { readDiskSizes } from "../facts/disks/stalled-storage.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";

@@ -3,7 +3,7 @@ import type { BridgeFirewall, FirewallRule } from "../../firewall/rules.ts";
 import type { MoveFacts } from "../facts.ts";
 import { fabric, networking, nic, noNeeds, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { BridgePath, FrameTest, GuestVlan, HostUplink } from "../nic-facts.ts";
+import type { BridgePath, FrameTest, GuestVlan, HostUplink } from "../network/nic-facts.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
 type Change = Partial<MoveFacts>;

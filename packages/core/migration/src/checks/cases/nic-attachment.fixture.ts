@@ -3,7 +3,7 @@ import type { VirtualNetwork, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { networking, nic, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { HostBridge } from "../nic-facts.ts";
+import type { HostBridge } from "../network/nic-facts.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
 export const nicAttachmentCases = (): readonly CheckCase[] => [

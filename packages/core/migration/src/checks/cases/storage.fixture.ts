@@ -3,7 +3,7 @@ import type { StorageCopy } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { disk, noNeeds, proof, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { DiskProof, LocalDisk, ImageIdentity, ImageLayout, TargetImage } from "../storage-facts.ts";
+import type { DiskProof, LocalDisk, ImageIdentity, ImageLayout, TargetImage } from "../storage/storage-facts.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
 export const storageCases = (): readonly CheckCase[] => [

@@ -4,7 +4,7 @@ import type { MoveFacts } from "../facts.ts";
 import { fabric, nic, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
-import type { ReturnFrame, VlanProof } from "../nic-facts.ts";
+import type { ReturnFrame, VlanProof } from "../network/nic-facts.ts";
 
 export const vlanCases = (): readonly CheckCase[] => [
   ["vlan-trunked", "on every port", {}, "pass"],

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseDomain } from "@trunkline/libvirt";
 import { expect, it, onTestFinished } from "vitest";
-import { diskOf } from "../../libvirt/describe-disks.ts";
+import { diskOf } from "../../libvirt/storage/describe-disks.ts";
 import { cephImages } from "./ceph-images.ts";
 
 const fsid = "0b7e4c52-1d3a-4f60-9a21-5c8d7e6f4a30";

@@ -4,9 +4,9 @@
  */
 import { append } from "@trunkline/model";
 import type { BackedUpImage, DiskWriter, ImagePlace, NetworkBacking, SharedDisk } from "@trunkline/model";
-import { nameOf } from "../../facts/disk-identity.ts";
-import { compare } from "../../facts/disk-place.ts";
-import { iscsiUriOf, iscsiUriOfVolume, isOwnAddress, nbdUriOf } from "../../facts/network-disks.ts";
+import { nameOf } from "../../facts/disks/disk-identity.ts";
+import { compare } from "../../facts/disks/disk-place.ts";
+import { iscsiUriOf, iscsiUriOfVolume, isOwnAddress, nbdUriOf } from "../../facts/disks/network-disks.ts";
 
 /** A disk that a VM may write to, as its host identifies the disk. */
 export interface WrittenDisk extends Pick<BackedUpImage, "backing" | "path" | "image"> {

@@ -6,9 +6,9 @@ import type { MoveRequest } from "@trunkline/model";
 import { isConclusive } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
-import { inspectNics } from "../../facts/inspect-nics.ts";
+import { inspectNics } from "../../facts/network/inspect-nics.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofCache } from "../../facts/vlan-proof-cache.ts";
+import { VlanProofCache } from "../../facts/network/vlan-proof-cache.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */

@@ -12,9 +12,9 @@ import type { CheckResult, MoveRequest, VmNic } from "@trunkline/model";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import type { GuestAddress, LearnedAddress, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
-import { atTap, countAt, forwardsTag, mayTag } from "../../facts/guest-traffic.ts";
-import { endOf, isConnected, uplinksFor } from "../../facts/vlan-proof-place.ts";
-import type { NicEnd } from "../../facts/vlan-proof-place.ts";
+import { atTap, countAt, forwardsTag, mayTag } from "../../facts/network/guest-traffic.ts";
+import { endOf, isConnected, uplinksFor } from "../../facts/network/vlan-proof-place.ts";
+import type { NicEnd } from "../../facts/network/vlan-proof-place.ts";
 
 const limits = {
   /** Pause between two readings of the source during the copy. */

@@ -1,7 +1,7 @@
 /** Tests the VLANs that a guest tags itself again after its migration, and full-sized frames that were lost before. */
 import type { MoveFacts } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
-import { hasArrived, isLost, testBothWays } from "../../facts/frame-test.ts";
+import { hasArrived, isLost, testBothWays } from "../../facts/network/frame-test.ts";
 import type { NicAddresses } from "./guest-addresses.ts";
 import type { LostFrames } from "./reach.ts";
 

@@ -4,7 +4,7 @@ import type { Fabric, PortVlans } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import type { TaggedVm } from "../../facts/evpn-moves.ts";
+import type { TaggedVm } from "../../facts/network/evpn-moves.ts";
 
 const limits = {
   /** Timeout for learning, and polling intervals for virtual and physical switches. */

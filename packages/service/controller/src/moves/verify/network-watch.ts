@@ -2,7 +2,7 @@
 import { withConnectedNics } from "@trunkline/migration";
 import type { MoveRequest, VmDescription, VmNic } from "@trunkline/model";
 import type { AddressWatch, Neighbour, VantagePoint, World } from "@trunkline/ports";
-import { isRoutable } from "../../facts/ip-addresses.ts";
+import { isRoutable } from "../../facts/network/ip-addresses.ts";
 import { linkLocalOf } from "./link-local.ts";
 import type { Listener, ListenerResult } from "./listener.ts";
 import { byNetwork } from "./reach.ts";

@@ -4,7 +4,7 @@
  */
 import { commandLine, grouped } from "@trunkline/model";
 import type { CheckResult, MoveRequest, Unreached } from "@trunkline/model";
-import { subnetOf } from "../../facts/ip-addresses.ts";
+import { subnetOf } from "../../facts/network/ip-addresses.ts";
 
 export interface Reception {
   readonly by: string;

@@ -1,0 +1,107 @@
+import type { StorageCopy } from "@trunkline/model";
+import type { Known } from "../known.ts";
+
+/**
+ * Compares an image of the source with the image under the same name on the target. `unknown`: it may be the VM's own
+ * file.
+ */
+export type ImageIdentity =
+  | { readonly kind: "same"; readonly by: string }
+  /** Another image with the same content. This is sufficient if nothing writes to it. */
+  | { readonly kind: "copy"; readonly by: string }
+  | { readonly kind: "different"; readonly by: string }
+  /** The target has no file or device with this name. This was checked with sufficient permissions. */
+  | { readonly kind: "absent"; readonly by: string }
+  | { readonly kind: "unknown"; readonly why: string };
+
+export interface DiskProof {
+  readonly target: string;
+  readonly opens: Known<boolean>;
+  readonly why: string;
+  /** The disk's own image first, then its backing chain, nearest first. */
+  readonly layers: readonly LayerProof[];
+}
+
+export interface LayerProof {
+  readonly image: string;
+  readonly found: ImageIdentity;
+}
+
+export interface StorageFacts {
+  readonly copy: StorageCopy;
+  /** The disks that are files and that the guest may write to. */
+  readonly disks: readonly LocalDisk[];
+  readonly arriving: readonly ArrivingDisk[];
+}
+
+export interface ArrivingDisk {
+  readonly vmName: string;
+  readonly path: string;
+  readonly fileSystem: string;
+  readonly bytes: number;
+}
+
+export interface DiskRoom {
+  readonly pool: string;
+  /** ID of the file system. Storage pools with the same ID share their free space. */
+  readonly fileSystem: string;
+  readonly availableBytes: number;
+  readonly hasFile: boolean;
+}
+
+export interface DiskUsers {
+  readonly vms: readonly { readonly name: string; readonly host: string }[];
+  readonly unasked: readonly { readonly host: string; readonly why: string }[];
+  /** The image is on a file system that several hosts can mount at the same time. Absent: unknown. */
+  readonly mayBeShared?: boolean;
+}
+
+/** Everything that needs a file or volume, on all hosts. */
+export interface FileNeeds extends DiskUsers {
+  /** Holders of QEMU's locks, and the watchers of an RBD image. */
+  readonly openedBy: Known<readonly string[]>;
+  /** Snapshots of an RBD image. Every clone of the image needs one of them. */
+  readonly cephSnapshots: readonly string[];
+}
+
+/** A range of a disk in bytes, without `end`. */
+export interface Extent {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface ImageLayout {
+  readonly format: string;
+  readonly capacityBytes: number;
+  readonly backing: { readonly path: string; readonly format: string | undefined } | undefined;
+  /** External data file of a qcow2 image. */
+  readonly dataFile: string | undefined;
+  readonly snapshots: readonly string[];
+  /** The parts that the image itself holds, in ascending order. */
+  readonly extents: Known<readonly Extent[]>;
+}
+
+/** The existing image into which an incremental copy would write. */
+export interface TargetImage {
+  readonly needs: FileNeeds;
+  readonly source: Known<ImageLayout>;
+  readonly target: Known<ImageLayout>;
+  /** On the target, the backing files of both images are the same file, or neither image has one. */
+  readonly hasSameBacking: boolean;
+  /** The store lists the file as a leftover of this VM, and the file has not changed since. */
+  readonly isLeftover: boolean;
+  readonly isLive: boolean;
+}
+
+export interface LocalDisk {
+  /** Only for an incremental copy. */
+  readonly existing?: TargetImage | undefined;
+  readonly target: string;
+  readonly path: string;
+  readonly users: DiskUsers;
+  readonly size: Known<{ readonly capacityBytes: number; readonly allocatedBytes: number }>;
+  /** Part of `size.allocatedBytes` that takes no room on the source, but is written on the target. Absent: none. */
+  readonly holeBytes?: number;
+  /** Free space on the target. null: no storage pool of the target contains the folder. */
+  readonly room: Known<DiskRoom | null>;
+}

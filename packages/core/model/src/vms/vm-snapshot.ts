@@ -1,0 +1,43 @@
+import type { HostName, MoveId, VmId } from "../ids.ts";
+import type { VmCheckpoint } from "../records/move.ts";
+import type { DiskBacking } from "../records/vm-details.ts";
+
+export interface VmSnapshot {
+  readonly name: string;
+  readonly parent?: string;
+  readonly isCurrent: boolean;
+  /** False: all data is in the images of the VM's disks. */
+  readonly isExternal: boolean;
+  /** Targets of the disks that the snapshot covers. */
+  readonly disks: readonly string[];
+  /** Targets of the disks that the snapshot leaves out. A revert attaches the images that they had then. Absent: none. */
+  readonly otherDisks?: readonly string[];
+  /** Files of an external snapshot: images and saved memory. */
+  readonly files: readonly string[];
+  /** libvirt's record of the snapshot, with masked passwords. */
+  readonly xml: string;
+}
+
+/** Descriptions that libvirt does not migrate. They are stored from before the migration until a host has them again. */
+export interface CarriedDescriptions {
+  readonly move: MoveId;
+  readonly vm: VmId;
+  readonly vmName: string;
+  readonly source: HostName;
+  readonly readAt: string;
+  /** Parents first, like `checkpoints`. */
+  readonly snapshots: readonly VmSnapshot[];
+  /** Names of snapshots whose data is only on the source. */
+  readonly onSourceOnly: readonly string[];
+  readonly checkpoints: readonly VmCheckpoint[];
+}
+
+/** What a disk image records itself. libvirt reports backing images only for running VMs, and only its own snapshots. */
+export interface ImageContents {
+  /** Nearest first. */
+  readonly backingChain: readonly DiskBacking[];
+  /** External files in which qcow2 images of the chain keep their data. */
+  readonly dataFiles?: readonly string[];
+  /** Names of the snapshots inside the image, without those of its backing images. */
+  readonly snapshots: readonly string[];
+}

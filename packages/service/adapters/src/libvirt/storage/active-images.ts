@@ -1,0 +1,66 @@
+/**
+ * Reads the images of running VMs from their XML. libvirt's block statistics would be one call, but they make QEMU ask
+ * the storage for sizes, which freezes the whole guest while the storage stalls.
+ */
+import {
+  attribute,
+  domainState,
+  find,
+  findAll,
+  numberParam,
+  parseDomain,
+  parseXml,
+  statsFlags,
+  statsGroups,
+} from "@trunkline/libvirt";
+import type { Connection } from "@trunkline/libvirt";
+import { vmId } from "@trunkline/model";
+import type { VmDisk, VmId } from "@trunkline/model";
+import { diskOf } from "./describe-disks.ts";
+import { eachOf } from "../each-of.ts";
+import { xmlOf } from "./images-in-use.ts";
+import { mayBeArriving } from "../vm-descriptions.ts";
+
+export async function activeImages(
+  connection: Connection,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<VmId, readonly string[]>> {
+  const spec = { doms: [], stats: statsGroups.state, flags: statsFlags.noWait };
+  const { records } = await connection.call("connectGetAllDomainStats", spec, { signal });
+  const active = records.filter(({ params }) => {
+    const [state, reason] = [numberParam(params, "state.state"), numberParam(params, "state.reason")];
+    return state !== domainState.shutoff && !mayBeArriving({ state, reason });
+  });
+  const found = await eachOf(active, async ({ dom }) => {
+    // One busy VM must not hide the images of the others.
+    const xml = await xmlOf(connection, dom.uuid, 0, signal).catch(() => undefined);
+    signal.throwIfAborted();
+    return xml === undefined ? [] : [[vmId(dom.uuid), imagesIn(xml)] as const];
+  });
+  return new Map(found);
+}
+
+export async function openDisks(
+  connection: Connection,
+  vms: readonly VmId[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<VmId, readonly VmDisk[]>> {
+  const found = await eachOf(vms, async (vm) => {
+    const xml = await xmlOf(connection, vm, 0, signal).catch(() => undefined);
+    signal.throwIfAborted();
+    const document = xml === undefined ? undefined : parseXml(xml);
+    // Only the XML of an active VM has an ID.
+    if (document === undefined || attribute(document, "id") === undefined) return [];
+    return [[vm, parseDomain(document).disks.map(diskOf)] as const];
+  });
+  return new Map(found);
+}
+
+/** Parses only the disks, because this runs for every VM every minute. */
+function imagesIn(xml: string): readonly string[] {
+  const disks = xml.slice(xml.lastIndexOf("<devices>")).match(/<disk [\s\S]*?<\/disk>/g) ?? [];
+  return findAll(parseXml(`<devices>${disks.join("")}</devices>`), "disk").map((disk) => {
+    const source = find(disk, "source");
+    return ["file", "dev", "name", "volume"].map((name) => attribute(source, name) ?? "").join("");
+  });
+}

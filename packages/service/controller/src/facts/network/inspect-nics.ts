@@ -1,0 +1,75 @@
+import { unknown } from "@trunkline/migration";
+import type { MoveFacts } from "@trunkline/migration";
+import type { HostName, VmDescription } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { networkingOf } from "../../network/host-bridges.ts";
+import type { NetworkingReading, StartedReading } from "../../network/host-bridges.ts";
+import { readBridgePaths, readSourceFilters } from "./bridge-paths.ts";
+import type { VlanProofCache } from "./vlan-proof-cache.ts";
+
+export type NicFacts = Pick<
+  MoveFacts,
+  "sourceNetworking" | "targetNetworking" | "vlanProofs" | "guestTraffic" | "bridgePaths" | "sourceFilters"
+>;
+
+export interface NicQuestion {
+  readonly vm: VmDescription | Promise<VmDescription>;
+  readonly source: HostName;
+  readonly target: HostName;
+  readonly reading: StartedReading;
+  readonly vlanProofs?: VlanProofCache;
+  /** Plans use recent results. Migrations always send packets. */
+  readonly isPlanned?: boolean;
+  /** Tests only whether the broadcasts of the VM arrive. */
+  readonly isOneWay?: boolean;
+  readonly sourceIsSilent?: string;
+}
+
+export async function inspectNics(world: World, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
+  const { source, target, reading, sourceIsSilent } = question;
+  const [sourceNetworking, targetNetworking] = await Promise.all([
+    sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : unreadNetworking(sourceIsSilent),
+    networkingOf(world, target, reading, signal),
+  ]);
+  const both = { sourceNetworking, targetNetworking };
+  const asked = { ...question, ...both, vm: await question.vm };
+  const { vlanProofs: proofCache, isPlanned } = question;
+  if (proofCache === undefined) return { ...both, vlanProofs: [] };
+  if (sourceIsSilent !== undefined)
+    return {
+      ...both,
+      vlanProofs: proofCache.provenAt(asked),
+      bridgePaths: await readBridgePaths(world, asked, signal),
+    };
+  const proofs = isPlanned === true ? proofCache.recall(asked, signal) : proofCache.prove(asked, signal);
+  if (question.isOneWay === true) return { ...both, vlanProofs: await proofs };
+  // A reading of its own, so that a witness that answers too late does not count as unread in the rest of a plan.
+  const ofWitness = async (host: HostName, inTime: AbortSignal): Promise<NetworkingReading> =>
+    await networkingOf(world, host, { ...(await reading) }, inTime);
+  const [vlanProofs, guestTraffic, bridgePaths, sourceFilters] = await Promise.all([
+    proofs,
+    proofCache.guestTraffic.run({ ...asked, networkingOf: ofWitness }, signal),
+    readBridgePaths(world, asked, signal),
+    readSourceFilters(world, source, asked.vm, signal),
+  ]);
+  return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters };
+}
+
+/** Leaves out the guest's traffic and the source's filters, which a restart after a failure of the source cannot read. */
+export const withoutSourceTraffic = (facts: MoveFacts): MoveFacts => ({
+  ...facts,
+  vlanProofs: facts.vlanProofs.filter(
+    ({ mac }) => facts.guestTraffic?.find((nic) => nic.mac === mac)?.usesOnlyTags !== true,
+  ),
+  guestTraffic: undefined,
+  sourceFilters: undefined,
+  bridgePaths: facts.bridgePaths?.map((path) => ({ ...path, sourceFirewall: undefined })),
+});
+
+const unreadNetworking = (why: string): NetworkingReading => ({
+  bridges: [],
+  unread: { linux: why, openvswitch: why },
+  networks: unknown(why),
+  devices: unknown(why),
+  links: unknown(why),
+});
