@@ -47,9 +47,9 @@ describe("commands load only the packages that they need", () => {
     for (const heavy of ["commander", "zod", "yaml", "libsql"]) expect(loaded).not.toContain(heavy);
   });
 
-  it("serve loads the controller", () => {
-    expect(loadedBy("run-program", "commands/serve")).toEqual(
-      expect.arrayContaining(["fastify", "libsql", "kysely", "libvirt", "simulator"]),
-    );
+  it("serve loads the controller, but no simulator", () => {
+    const loaded = loadedBy("run-program", "commands/serve");
+    expect(loaded).toEqual(expect.arrayContaining(["fastify", "libsql", "kysely", "libvirt"]));
+    for (const apparatus of ["simulator", "scenarios", "crash-runs"]) expect(loaded).not.toContain(apparatus);
   });
 });

@@ -12,20 +12,24 @@ import { comparisonSchema } from "@trunkline/api";
 import type { PolicyComparison } from "@trunkline/api";
 import type { ComparisonSpec, PolicyTrials } from "@trunkline/server";
 import { TrunklineError } from "@trunkline/model";
-import { isScenarioFolder, readScenario } from "@trunkline/scenarios";
 import { limits } from "../limits.ts";
 
 const root = fileURLToPath(new URL("../../../../../", import.meta.url));
 
 /** @param folder of scenarios. Without this folder, there are no trials. */
 export function policyTrials(folder = join(root, "testing/scenarios/bundled")): PolicyTrials {
-  const names = (): readonly string[] =>
-    existsSync(folder) ? readdirSync(folder).filter((name) => isScenarioFolder(join(folder, name))) : [];
+  const scenarios: PolicyTrials["scenarios"] = async () => {
+    const { isScenarioFolder, readScenario } = await import("@trunkline/scenarios");
+    return (existsSync(folder) ? readdirSync(folder) : [])
+      .filter((name) => isScenarioFolder(join(folder, name)))
+      .map((name) => ({ name, about: readScenario(join(folder, name)).cluster.about }));
+  };
   let isBusy = false;
   return {
-    scenarios: async () => names().map((name) => ({ name, about: readScenario(join(folder, name)).cluster.about })),
+    scenarios,
     compare: async (name, spec, signal) => {
-      if (!names().includes(name)) throw new TrunklineError("scenario.unknown", `there is no scenario ${name}`);
+      if (!(await scenarios()).some((scenario) => scenario.name === name))
+        throw new TrunklineError("scenario.unknown", `there is no scenario ${name}`);
       if (isBusy)
         throw new TrunklineError("request.too-many", "another comparison is running, and only one can run at a time", {
           hint: "Try again later, or run the comparison with: trunkline simulate",

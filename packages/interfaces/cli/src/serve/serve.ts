@@ -19,7 +19,6 @@ import type { MintedCredential, Stories } from "@trunkline/server";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { SimulatedCluster, demoCluster } from "@trunkline/simulator";
 import { reachOf, unfitToLead } from "@trunkline/election";
 import { assemble } from "../access/assemble.ts";
 import { announced } from "../access/running-service.ts";
@@ -266,6 +265,7 @@ async function worldOf(options: ServeOptions, config: ServiceConfig, folder: str
   if (options.seed !== undefined && !/^\d{1,9}$/.test(options.seed))
     throw new TrunklineError("usage.invalid", `--seed ${options.seed} is not a whole number`);
   const seed = Number(options.seed ?? "1");
+  const { SimulatedCluster, demoCluster } = await import("@trunkline/simulator");
   return new SimulatedCluster({ ...demoCluster(seed), seed, clock: systemClock }).connect("controller").world;
 }
 
