@@ -35,7 +35,7 @@ test("only the adapters can import libvirt and the Open vSwitch database", () =>
 test("tests of the controller may use the simulator, other packages of the service and their fixtures", () => {
   const source = `import "@trunkline/simulator"; import "../../../store/src/sqlite/store.fixture.ts";`;
   expect(wrongImportsOf(file("packages/service/controller/src/moves/effects.test.ts", source))).toEqual([]);
-  expect(wrongImportsOf(file("packages/service/controller/src/moves/copy/effects.ts", source))).toHaveLength(2);
+  expect(wrongImportsOf(file("packages/service/controller/src/moves/effects.ts", source))).toHaveLength(2);
 });
 
 test("relative imports must stay in their package, and other packages must be imported by name", () => {
