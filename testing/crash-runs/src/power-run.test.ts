@@ -209,20 +209,23 @@ describe("runs in which controllers crash while hosts fall asleep and wake", () 
     timeoutMs,
   );
 
-  it(
-    "violate no invariant if the controller crashes at any record, or before or after any power order",
-    async () => {
+  it.each([
+    { hosts: "healthy hosts", hasHealthyHosts: true, lastPhases: ["checking", "awake"] },
+    { hosts: "a host that does not wake", hasHealthyHosts: false, lastPhases: ["lost"] },
+  ])(
+    "violate no invariant if the controller crashes at any record, or before or after any power order, with $hosts",
+    async ({ hasHealthyHosts, lastPhases }) => {
       const records = Array.from({ length: 12 }, (_, at): KillPoint => ({ kind: "record", number: at + 1 }));
       const calls = (["power-off", "power-on"] as const).flatMap((name) =>
         (["before", "after"] as const).map((when): KillPoint => ({ kind: "call", name, when, number: 1 })),
       );
       const hits = new Set<string>();
       for (const killPoint of [...records, ...calls]) {
-        const run = await powerRun(nightAndMorning, { killPoint });
+        const run = await powerRun(nightAndMorning, { killPoint, hasHealthyHosts });
         expect(run.violations).toEqual([]);
         for (const hit of run.hits) hits.add(hit);
       }
-      for (const phase of ["emptying", "turning-off", "asleep", "waking", "checking", "awake"])
+      for (const phase of ["emptying", "turning-off", "asleep", "waking", ...lastPhases])
         expect(hits).toContain(`record ${phase}`);
       for (const order of ["power-off", "power-on"])
         for (const when of ["before", "after"]) expect(hits).toContain(`${when} ${order}`);

@@ -26,8 +26,10 @@ import type { CrashRun } from "./run-log.ts";
 import type { KillPoint } from "./kill-points.ts";
 
 export interface PowerOverrides {
-  /** Replaces the kill point from the seed. The first controller runs until this point, and no host has a fault. */
+  /** Replaces the kill point from the seed. The first controller runs until this point. */
   readonly killPoint?: KillPoint;
+  /** No host has a fault, so that a host passes through all phases of standby. */
+  readonly hasHealthyHosts?: boolean;
   /** An operator turns off a host with a VM and a host that serves others, to test the invariants. */
   readonly isReckless?: boolean;
 }
@@ -73,8 +75,8 @@ class Run {
     if (this.#given.isReckless === true)
       for (const host of new Set([this.#cluster.runningOn("vm1")[0] ?? "h1", ...this.#scenario.serving.keys()]))
         this.#cluster.supply(host).turnOff("cut");
-    const { killPoint: given } = this.#given;
-    if (given === undefined) void this.#break();
+    const { killPoint: given, hasHealthyHosts = false } = this.#given;
+    if (!hasHealthyHosts) void this.#break();
     for (const killPoint of [...(given === undefined ? this.#drawKillPoints() : [given]), untilFaultsEnd]) {
       const isDead = new AbortController();
       const { process } = await this.#begin(store, killPoint, () => {
