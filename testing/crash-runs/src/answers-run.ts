@@ -90,7 +90,8 @@ export async function answersRun(
   const clock = new VirtualClock();
   const run = new RunLog(seed, clock);
   const random = new SeededRandom(seed);
-  const cluster = new SimulatedCluster({ ...answersCluster(random), seed, clock });
+  const spec = answersCluster(random);
+  const cluster = new SimulatedCluster({ ...spec, seed, clock });
   return await run.toEnd(cluster, {
     lead: async (store) => {
       run.lives = 1;
@@ -99,7 +100,7 @@ export async function answersRun(
       const service = new Service({ world, store, as: "service", ...settings });
       await service.start();
       try {
-        await compareAnswers(service, tamper, run);
+        await compareAnswers(service, spec, tamper, run);
       } finally {
         await service.stop(AbortSignal.abort());
       }
@@ -109,6 +110,7 @@ export async function answersRun(
 
 async function compareAnswers(
   service: Service,
+  spec: ClusterSpec,
   tamper: (checks: readonly CheckResult[]) => readonly CheckResult[],
   run: RunLog,
 ): Promise<void> {
@@ -119,7 +121,8 @@ async function compareAnswers(
     const references = new Map<HostName, Reference>();
     for (const target of names.filter((name) => name !== vm.host)) {
       const { checks } = await service.moves.preview({ ...options, vm: vm.id, target }, never);
-      const reference = referenceOf(tamper(checks));
+      const staysCutOff = [vm.host, target].every((host) => lacksVlan(spec, vm.name, host));
+      const reference = referenceOf(tamper(checks), staysCutOff);
       references.set(target, reference);
       run.log(`${vm.name} to ${target}: ${reference.why === "" ? "yes" : reference.why}`);
     }
@@ -132,13 +135,19 @@ async function compareAnswers(
   }
 }
 
-function referenceOf(checks: readonly CheckResult[]): Reference {
+/** True if the switch port of the host lacks the VLAN of the VM. */
+function lacksVlan({ vms, switches }: ClusterSpec, vm: string, host: string): boolean {
+  const port = switches?.[0]?.ports.find(({ name }) => name === `to-${host}`);
+  return port?.vlans === withoutVlan10 && vms.find(({ name }) => name === vm)?.nics?.[0]?.vlans?.[0] === 10;
+}
+
+function referenceOf(checks: readonly CheckResult[], staysCutOff: boolean): Reference {
   const blocks = checks.filter(({ severity }) => severity === "block");
   const ofStarts = blocks.filter(({ rule }) => !ofRunningVms.has(rule));
   return {
     canMove: blocks.length === 0,
     canStart: ofStarts.length === 0,
-    staysCutOff: checks.some(({ rule, message }) => rule === "vlan-trunked" && / today (?:either|too)$/.test(message)),
+    staysCutOff,
     why: blocks.map(({ rule, message }) => `${rule}: ${message}`).join("; "),
   };
 }
