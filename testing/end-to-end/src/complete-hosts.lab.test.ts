@@ -24,7 +24,10 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
     if (!(await hosts.answers(web1))) throw new Error("web1 does not answer");
   }, completeHostsMs);
 
-  afterAll(async () => await hosts.down(), completeHostsMs);
+  afterAll(async () => {
+    await hosts.down();
+    await hosts.removeVmsAndPools();
+  }, completeHostsMs);
 
   /** Changes a machine until the end of the test. */
   async function change(machine: "sw" | "kvm1" | "kvm2", script: string, undo: string): Promise<void> {

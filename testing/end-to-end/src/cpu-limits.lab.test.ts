@@ -41,7 +41,10 @@ describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeo
     await admin.runs("pool", "assign", "small", "busy");
   }, completeHostsMs);
 
-  afterAll(async () => await hosts.down(), completeHostsMs);
+  afterAll(async () => {
+    await hosts.down();
+    await hosts.removeVmsAndPools();
+  }, completeHostsMs);
 
   async function threadsUsed(host: Host, when: string): Promise<number> {
     const [fromS = NaN, fromNs = NaN, toS = NaN, toNs = NaN] = (await hosts.lab.on(host, readTimes))

@@ -57,6 +57,7 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
 
   afterAll(async () => {
     await hosts.down();
+    await hosts.removeVmsAndPools();
     rmSync(folder, { recursive: true });
   }, completeHostsMs);
 
@@ -112,8 +113,8 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
   test("the disk of a stopped VM moves from a logical volume to NFS, and the VM starts", async () => {
     await expectMove("db1", "nfs", "/srv/vms/db1-vda.raw");
     expect(await readPattern("/srv/vms/db1-vda.raw", asQemu)).toContain("read 1048576/1048576 bytes");
-    // A guest that boots on an emulated host takes its processor for minutes, and calls to libvirt then time out.
-    await hosts.lab.on("kvm1", "virsh start db1 --paused");
+    await hosts.lab.on("kvm1", "virsh start db1");
+    expect(await hosts.answers("10.91.120.52")).toBe(true);
   });
 
   test("the old image on NFS, which only QEMU's user may read, is deleted", async () => {

@@ -93,6 +93,15 @@ export class CompleteHosts {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
+  /** For tests that change VMs or pools. In a shared lab, the next `up` then creates the VMs of the topology again. */
+  async removeVmsAndPools(): Promise<void> {
+    if (this.#keptLab === undefined) return;
+    const remove = `for vm in $(virsh list --name); do virsh destroy $vm; done
+for vm in $(virsh list --all --name); do virsh undefine $vm; done
+for pool in $(virsh pool-list --transient --name); do virsh pool-destroy $pool; done`;
+    await Promise.all(this.lab.topology.hosts.map(async (host) => await this.lab.on(host, remove)));
+  }
+
   newAdministrator(): Administrator {
     const administrator = new Administrator(this.lab, mkdtempSync(join(this.#folder, "admin-")));
     this.#administrators.push(administrator);
