@@ -9,7 +9,8 @@
  * A configuration works if the twin answers through the active member of the bond. It must then not be blocked. If it
  * would be cut off after a change to the standby member, a readable switch must lead to a warning.
  *
- * TRUNKLINE_SEED=7 draws other configurations, and TRUNKLINE_CONFIGURATIONS=3,40 runs only those with these numbers.
+ * Configurations that once failed run first, then new ones for TRUNKLINE_MINUTES. TRUNKLINE_SEED=7 draws others, and
+ * TRUNKLINE_CONFIGURATIONS=3,40 runs only those of this seed with these numbers.
  */
 import { addressOf } from "@trunkline/lab";
 import type { CompleteNic } from "@trunkline/lab";
@@ -17,7 +18,10 @@ import type { CheckResult } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
 import type { Administrator } from "./testing/complete-hosts.fixture.ts";
+import { randomOf } from "./testing/move-history.fixture.ts";
 import { TcpTwin } from "./testing/tcp-twin.fixture.ts";
+import { drawCases, drawingMs, failedCases, firstSeed } from "./testing/timed-cases.fixture.ts";
+import type { SeededCases } from "./testing/timed-cases.fixture.ts";
 import {
   activate,
   configurationsOf,
@@ -32,9 +36,26 @@ import {
 } from "./testing/vlan-configurations.fixture.ts";
 import type { Configuration } from "./testing/vlan-configurations.fixture.ts";
 
-const seed = Number(process.env["TRUNKLINE_SEED"] ?? 1);
-const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",").map(Number);
-const configurations = configurationsOf(seed).filter(({ number }) => chosen?.includes(number) ?? true);
+const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",");
+
+type SeededConfiguration = Configuration & { readonly seed: number };
+
+/** Shuffles the configurations, because a short run would never reach the firewalls at the end. */
+function shuffledConfigurations({ seed, names }: SeededCases): readonly SeededConfiguration[] {
+  const random = randomOf(seed);
+  return configurationsOf(seed)
+    .filter(({ number }) => names?.includes(String(number)) ?? true)
+    .map((given) => ({ ...given, seed, rank: random(2 ** 30) }))
+    .toSorted((one, other) => one.rank - other.rank);
+}
+
+function* configurationsToTry(isSwitchReadable: boolean): Generator<SeededConfiguration> {
+  const select = (cases: SeededCases) =>
+    shuffledConfigurations(cases).filter((given) => given.isSwitchReadable === isSwitchReadable);
+  if (chosen !== undefined) return yield* select({ seed: firstSeed, names: chosen });
+  yield* failedCases.flatMap(select);
+  yield* drawCases((seed) => select({ seed }), drawingMs / 2, 1);
+}
 
 const isAboutNics = ({ rule }: CheckResult): boolean =>
   /^(?:vlan|bridge|nic|uplink|same-network|frame-size)/.test(rule);
@@ -52,13 +73,12 @@ function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boo
   return standbyWorks ? ["pass", "warn"] : ["warn"];
 }
 
-describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeout: completeHostsMs }, () => {
+describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHostsMs + drawingMs }, () => {
   const hosts = new CompleteHosts();
   const results: { readonly verdict: Verdict; readonly works: boolean; readonly isSwitchReadable: boolean }[] = [];
   let twin: TcpTwin;
   let withController: Administrator;
   let withoutController: Administrator;
-  let isSwitchAdded = false;
 
   /** An idle guest under two emulators takes a seventh of a processor, so the VMs run only when they are needed. */
   const onEachVm = async (command: string): Promise<string> =>
@@ -119,12 +139,10 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
     ]);
   }
 
-  test.for(configurations.map((given) => [titleOf(given), given] as const))("%s", async ([, given]) => {
-    if (given.isSwitchReadable && !isSwitchAdded) {
-      await withController.addSwitch();
-      await withoutController.addSwitch();
-      isSwitchAdded = true;
-    }
+  /** Returns the differences between the dry run and reality. */
+  async function mistakesIn(given: SeededConfiguration): Promise<readonly string[]> {
+    const title = `seed ${given.seed}, configuration ${titleOf(given)}`;
+    process.stdout.write(`${title}\n`);
     const { vm, vlan } = designOf(given);
     const nic = twin.vm.nics.find((one) => one.vlan === vlan) as CompleteNic;
     await change(given, nic, "apply");
@@ -135,10 +153,22 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
       results.push({ verdict, works, isSwitchReadable: given.isSwitchReadable });
       const reasons = `${works ? "works" : "is cut off"}:\n${linesOf(checks.filter(isAboutNics))}\n`;
       const isAllowed = allowedVerdicts(given, works, standbyWorks).includes(verdict);
-      expect(isAllowed ? "" : `${verdict}, but the VM ${reasons}`).toBe("");
-      expect(linesOf(checks.filter((check) => !isAboutNics(check) && check.severity === "block"))).toBe("");
+      const otherBlocks = linesOf(checks.filter((check) => !isAboutNics(check) && check.severity === "block"));
+      return [isAllowed ? "" : `${verdict}, but the VM ${reasons}`, otherBlocks]
+        .filter((mistake) => mistake !== "")
+        .map((mistake) => `${title}: ${mistake}`);
     } finally {
       await change(given, nic, "undo");
     }
+  }
+
+  test("agrees with reality if the switch is unknown", async () => {
+    for (const given of configurationsToTry(false)) expect.soft(await mistakesIn(given)).toEqual([]);
+  });
+
+  test("agrees with reality if the switch is readable", async () => {
+    await withController.addSwitch();
+    await withoutController.addSwitch();
+    for (const given of configurationsToTry(true)) expect.soft(await mistakesIn(given)).toEqual([]);
   });
 });

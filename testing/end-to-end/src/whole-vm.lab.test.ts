@@ -3,7 +3,8 @@
  * lose their host. Then all files that Trunkline calls unused are deleted. Each VM must still start and have the same
  * contents, or the dry run must have refused it and named the part. The data of its bystanders must never change.
  *
- * TRUNKLINE_SEED=7 draws other VMs. TRUNKLINE_VMS=r3,r8v2 runs only round 3, and the second VM of round 8.
+ * VMs that once failed run first, then new rounds for TRUNKLINE_MINUTES. TRUNKLINE_SEED=7 draws other VMs.
+ * TRUNKLINE_VMS=r3,r8v2 runs only round 3 of this seed, and the second VM of round 8.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,11 +18,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createBystanders } from "./testing/bystanders.fixture.ts";
 import { cephMonitor, createVm, enterState, luksPassword, secrets } from "./testing/create-vm.fixture.ts";
 import { until } from "./testing/faults.fixture.ts";
-import { folders, isActive, reasonsToRefuse, roundsOf, titleOf } from "./testing/generated-vms.fixture.ts";
-import type { GeneratedVm, Operation } from "./testing/generated-vms.fixture.ts";
+import { folders, isActive, operations, reasonsToRefuse, roundsOf, titleOf } from "./testing/generated-vms.fixture.ts";
+import type { GeneratedVm, Operation, Round } from "./testing/generated-vms.fixture.ts";
 import { isInstalled } from "./testing/is-installed.fixture.ts";
 import { runOn, tryOn } from "./testing/machines.fixture.ts";
 import { labBuildMs, releaseLab } from "./testing/release-lab.fixture.ts";
+import { drawCases, drawingMs, failedCases, firstSeed } from "./testing/timed-cases.fixture.ts";
+import type { SeededCases } from "./testing/timed-cases.fixture.ts";
 import { contentsOf } from "./testing/vm-contents.fixture.ts";
 import type { VmContents } from "./testing/vm-contents.fixture.ts";
 
@@ -30,14 +33,29 @@ const hasCeph = isInstalled("ceph-mon");
 if (!hasCeph)
   console.warn("The generated VMs are skipped, because the packages of tools/install/ceph.list are missing.");
 
-const seed = Number(process.env["TRUNKLINE_SEED"] ?? 1);
 const chosen = process.env["TRUNKLINE_VMS"]?.split(",");
-const rounds = roundsOf(seed)
-  .map((round) => ({
+
+type SeededRound = Round & { readonly seed: number };
+
+/** Begins with the last round, because only that round has incremental copies. */
+function roundsFor({ seed, names }: SeededCases): readonly SeededRound[] {
+  const rounds = roundsOf(seed).map((round) => ({
     ...round,
-    vms: round.vms.filter((vm) => chosen?.some((one) => one === vm.name || one === `r${round.number}`) ?? true),
-  }))
-  .filter(({ vms }) => vms.length > 0);
+    seed,
+    vms: round.vms.filter((vm) => names?.some((one) => one === vm.name || one === `r${round.number}`) ?? true),
+  }));
+  return [...rounds.slice(-1), ...rounds.slice(0, -1)].filter(({ vms }) => vms.length > 0);
+}
+
+function* roundsToPlay(): Generator<SeededRound> {
+  if (chosen !== undefined) return yield* roundsFor({ seed: firstSeed, names: chosen });
+  yield* failedCases.flatMap(roundsFor);
+  // A slow machine also tries the incremental copies and each operation.
+  yield* drawCases((seed) => roundsFor({ seed }), drawingMs, 1 + operations.length);
+}
+
+/** Only ends a run that hangs. */
+const timeout = drawingMs + 7_200_000;
 
 const hosts = ["kvm1", "kvm2"] as const;
 const vmsAtOnce = 3;
@@ -78,7 +96,7 @@ interface Answer {
   readonly failure?: { readonly message: string };
 }
 
-describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}`, () => {
+describe.runIf(process.getuid?.() === 0 && hasCeph)("generated VMs", () => {
   const folder = mkdtempSync(join(tmpdir(), "whole-vm-"));
   const counts = new Map<string, number>();
   let lab: Lab;
@@ -293,54 +311,82 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
     rmSync(folder, { recursive: true });
   });
 
-  describe.for(rounds)("round $number: $operation", ({ operation, vms }) => {
-    const trials = vms.map((vm): Trial => ({ vm, expected: `kvm1: ${libvirtStates[vm.state]}`, failures: [] }));
-
-    beforeAll(async () => {
-      await forEach(trials, async (trial) => {
-        await createVm(lab, "kvm1", trial.vm);
-        trial.before = await contentsOf(lab, "kvm1", trial.vm.name);
-        await enterState(lab, "kvm1", trial.vm);
-        const read = await createBystanders(lab, trial.vm, operation);
-        trial.bystanders = { read, before: await read() };
-      });
-      await trunkline("host", "add", ...hosts);
-      await trunkline("serve", "--port", "0", "--detach");
-      await apply[operation](trials);
-      console.info(
-        trials.flatMap(({ vm, refusal }) => (refusal === undefined ? [] : [`${vm.name}: ${refusal}`])).join("\n"),
-      );
-      await deleteLeftovers();
-      await forEach(trials, inspect);
-    }, 900_000);
-
-    afterAll(cleanUp);
-
-    test.for(trials.map((trial) => [titleOf(trial.vm, operation), trial] as const))("%s", ([, trial]) => {
-      const { vm, before, refusal, warnings = "" } = trial;
-      const result = `${operation} ${refusal === undefined ? "done" : "refused"}`;
-      counts.set(result, (counts.get(result) ?? 0) + 1);
-      // The report shows only this message until the whole file has ended.
-      if (trial.failures.length > 0) throw new Error(trial.failures.join("; "));
-      expect(trial.bystanders?.after).toBe(trial.bystanders?.before);
-      const isNamed = reasonsToRefuse(vm, operation).some((reason) => refusal?.includes(reason));
-      expect(isNamed ? undefined : refusal).toBeUndefined();
-      expect(trial.found).toBe(trial.expected);
-
-      // The test must see each part, or it would not notice its loss.
-      expect(before).toMatchObject({
-        hasUefiVariable: vm.firmware === "uefi",
-        snapshots: vm.snapshot === "internal" || vm.snapshot === "external" ? ["before-upgrade"] : [],
-        imageSnapshots: { none: [], external: [], internal: ["before-upgrade"], image: ["by-hand"] }[vm.snapshot],
-      });
-      expect(before?.tpm?.slice(0, 4)).toBe(vm.hasTpm ? "3082" : undefined);
-      // A disk that is missing in the stored definition ends with the QEMU process. The plan of a failover must say so.
-      const { "virtio-disk1": plugged, ...storedDisks } = before?.disks ?? {};
-      expect(plugged !== undefined).toBe(vm.hotPlug !== "none");
-      const stored = vm.hotPlug === "live" ? { ...before, disks: storedDisks } : before;
-      const live = operation === "failover" && warnings.includes("vdb") ? stored : before;
-      expect(trial.live ?? live).toEqual(live);
-      expect(trial.restarted).toEqual(stored);
+  async function play(operation: Operation, trials: readonly Trial[]): Promise<void> {
+    await forEach(trials, async (trial) => {
+      await createVm(lab, "kvm1", trial.vm);
+      trial.before = await contentsOf(lab, "kvm1", trial.vm.name);
+      await enterState(lab, "kvm1", trial.vm);
+      const read = await createBystanders(lab, trial.vm, operation);
+      trial.bystanders = { read, before: await read() };
     });
+    await trunkline("host", "add", ...hosts);
+    await trunkline("serve", "--port", "0", "--detach");
+    await apply[operation](trials);
+    console.info(
+      trials.flatMap(({ vm, refusal }) => (refusal === undefined ? [] : [`${vm.name}: ${refusal}`])).join("\n"),
+    );
+    await deleteLeftovers();
+    await forEach(trials, inspect);
+  }
+
+  function expectUnchanged(operation: Operation, trial: Trial): void {
+    const { vm, before, refusal, warnings = "" } = trial;
+    const result = `${operation} ${refusal === undefined ? "done" : "refused"}`;
+    counts.set(result, (counts.get(result) ?? 0) + 1);
+    if (trial.failures.length > 0) throw new Error(trial.failures.join("; "));
+    expect(trial.bystanders?.after).toBe(trial.bystanders?.before);
+    const isNamed = reasonsToRefuse(vm, operation).some((reason) => refusal?.includes(reason));
+    expect(isNamed ? undefined : refusal).toBeUndefined();
+    expect(trial.found).toBe(trial.expected);
+
+    // The test must see each part, or it would not notice its loss.
+    expect(before).toMatchObject({
+      hasUefiVariable: vm.firmware === "uefi",
+      snapshots: vm.snapshot === "internal" || vm.snapshot === "external" ? ["before-upgrade"] : [],
+      imageSnapshots: { none: [], external: [], internal: ["before-upgrade"], image: ["by-hand"] }[vm.snapshot],
+    });
+    expect(before?.tpm?.slice(0, 4)).toBe(vm.hasTpm ? "3082" : undefined);
+    // A disk that is missing in the stored definition ends with the QEMU process. The plan of a failover must say so.
+    const { "virtio-disk1": plugged, ...storedDisks } = before?.disks ?? {};
+    expect(plugged !== undefined).toBe(vm.hotPlug !== "none");
+    const stored = vm.hotPlug === "live" ? { ...before, disks: storedDisks } : before;
+    const live = operation === "failover" && warnings.includes("vdb") ? stored : before;
+    expect(trial.live ?? live).toEqual(live);
+    expect(trial.restarted).toEqual(stored);
+  }
+
+  test("are the same after each operation, or were refused for a named part", { timeout }, async () => {
+    const errors: Error[] = [];
+    const fail = (title: string, cause: unknown): void => {
+      console.error(`FAILED ${title}: ${String(cause)}`);
+      errors.push(new Error(`${title}: ${String(cause)}`, { cause }));
+    };
+    let played = 0;
+    for (const { seed, number, operation, vms } of roundsToPlay()) {
+      const round = `seed ${seed}, round ${number}, ${operation}`;
+      console.info([round, ...vms.map((vm) => titleOf(vm, operation))].join("\n  "));
+      played += 1;
+      // All seeds use the same names, and the images of earlier rounds remain.
+      const trials = vms.map((vm): Trial => ({
+        vm: { ...vm, name: `${vm.name}-${played}` },
+        expected: `kvm1: ${libvirtStates[vm.state]}`,
+        failures: [],
+      }));
+      try {
+        await play(operation, trials);
+        for (const trial of trials) {
+          try {
+            expectUnchanged(operation, trial);
+          } catch (error) {
+            fail(`${round}, ${titleOf(trial.vm, operation)}`, error);
+          }
+        }
+      } catch (error) {
+        fail(round, error);
+      }
+      await cleanUp();
+    }
+    if (errors.length > 0) throw new AggregateError(errors, errors.map(({ message }) => message).join("\n"));
+    expect(played).toBeGreaterThan(0);
   });
 });

@@ -107,7 +107,7 @@ describe.skipIf(lacksTshark())(`tshark ${tsharkName}`, () => {
   test(
     "agrees with this package in encoded frames with random settings",
     () => {
-      const drawn = fc.sample(drawnFrames, { numRuns: 600, seed: 20_261_125 });
+      const drawn = fc.sample(drawnFrames, { numRuns: 600 });
       const pairs = pairsOf(drawn.map(({ name, bytes }, index) => [`${name} ${index}`, bytes]));
       const agreement = agreementOf(pairs);
       expect(report("encoded frames", pairs, agreement)).toBeGreaterThan(12_000);

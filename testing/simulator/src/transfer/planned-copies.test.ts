@@ -72,7 +72,7 @@ test("every copy that is planned ends, from 1 GiB to 1 TiB and from 100 Mbit/s t
   const throttledLong = { memoryMiB: 16_384, workingShare: 0.75, dirtyMiBps: 300, rateBps: 1e9, connections: 1 };
   expect(planOf(throttledLong)?.mode).toBe("auto-converge");
   const results = [];
-  for (const guest of [throttledLong, ...fc.sample(guests, { seed: 1, numRuns: 500, unbiased: true })]) {
+  for (const guest of [throttledLong, ...fc.sample(guests, { numRuns: 500, unbiased: true })]) {
     const plan = planOf(guest);
     results.push({ ...guest, outcome: plan === undefined ? "refused" : await outcomeOf(guest, plan) });
   }

@@ -116,12 +116,12 @@ it("no check prints a command that removes, overwrites or ejects", () => {
     fc.property(storage, fc.constantFrom(...cases), (disks, [, , change]) => {
       expect(harmIn(JSON.stringify(checkMove(facts({ ...change, ...disks }))))).toEqual([]);
     }),
-    { seed: 20, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 
 it("a disk is copied only if a check allows it, and never over a file that may be the VM's own disk", () => {
-  const wrong = fc.sample(storage, { seed: 20, numRuns: 300 }).filter((change) => {
+  const wrong = fc.sample(storage, { numRuns: 300 }).filter((change) => {
     const all = facts(change);
     const found = all.disks[0]?.layers[0]?.found.kind ?? "unknown";
     const room = all.storage?.disks[0]?.room;

@@ -25,7 +25,7 @@ describe("decodeText", () => {
       fc.property(saved, (text) => {
         expect(decodeText(encode(text))).toBe(text);
       }),
-      { seed: 20, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 
@@ -51,7 +51,7 @@ describe("decodeText", () => {
         const offset = Buffer.from(text).length;
         expect(() => decodeText(bytesOf(text, [byte], "and on"))).toThrow(`at offset ${offset}, in line `);
       }),
-      { seed: 20, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 

@@ -8,14 +8,14 @@ const special = ["'", '"', "\\", " ", "$", "`", "!", "*", "~", "#", "=", "&", ";
 describe("commandLine", () => {
   it("keeps all arguments unchanged in sh", () => {
     const word = fc.oneof(fc.string(), fc.string({ unit: fc.constantFrom(...special) }));
-    const words = fc.sample(word, { numRuns: 500, seed: 20 });
+    const words = fc.sample(word, { numRuns: 500 });
     const printed = execFileSync("sh", ["-c", String.raw`printf '%s\0' ${commandLine(words)}`], { encoding: "utf8" });
     expect(printed.split("\0").slice(0, -1)).toEqual(words);
   });
 
   it.each(["sh", "bash"])("prints no control character, and %s reads back the inserted names", (shell) => {
     const unit = fc.constantFrom(...special, "\u001B", "\u009B", "\u202E", "\r", "%", "7", "c", "$(id)");
-    const names = fc.sample(fc.string({ unit }), { numRuns: 200, seed: 21 }).map((name) => `a${name}`);
+    const names = fc.sample(fc.string({ unit }), { numRuns: 200 }).map((name) => `a${name}`);
     const command = commandLine`printf ${String.raw`%s\0`} ${names}`;
     expect(command).not.toMatch(/[\p{Cc}\u202E]/u);
     expect(execFileSync(shell, ["-c", command], { encoding: "utf8" }).split("\0").slice(0, -1)).toEqual(names);

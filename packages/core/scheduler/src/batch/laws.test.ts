@@ -157,7 +157,7 @@ function play(input: BatchInput, onFailure: Batch["onFailure"], draws: readonly 
 
 const draws = fc.array(fc.nat(1000), { minLength: 1, maxLength: 40 });
 /** A fixed seed, because the tests also check that hard cases occur. */
-const runs = { numRuns: 600, seed: 20_261_126 };
+const runs = { numRuns: 600 };
 
 describe("a batch", () => {
   it("never exceeds the memory of a host, in whichever order its moves end, and every VM arrives", () => {

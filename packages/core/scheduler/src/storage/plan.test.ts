@@ -90,7 +90,7 @@ describe("storage balance", () => {
     const sum = (moves: readonly { readonly bytes: number }[]): number =>
       moves.reduce((all, { bytes }) => all + bytes, 0);
     const wrong: unknown[] = [];
-    for (const [free, found] of fc.sample(fc.tuple(spaces, sizes), { seed: 41, numRuns: 300 })) {
+    for (const [free, found] of fc.sample(fc.tuple(spaces, sizes), { numRuns: 300 })) {
       const disks = found.map(([size, at], index) => disk(index, size, { pool: `h1/${names[at]}` }));
       const before = state({
         spaces: names.map((name, at) => space(name, free[at] ?? 0)),

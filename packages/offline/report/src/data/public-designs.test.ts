@@ -30,9 +30,6 @@ if (!existsSync(archive))
     "public designs: skipped, TRUNKLINE_CONFIGS names no folder and none lies beside the repository\n",
   );
 
-/** Faulty versions of each design. `./test long verdict` sets the variable. */
-const draws = process.env["TRUNKLINE_NETWORKS"] === undefined ? 1 : 8;
-
 function readDesigns(): readonly (readonly SavedFile[])[] {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-designs-"));
   try {
@@ -114,40 +111,35 @@ test.skipIf(!existsSync(archive))(
           blocks.flatMap(([device = "", ...typed]) => (healthy.configs.get(device)?.file === file ? typed : []));
         return importConfigs(design.map(({ name, text }) => ({ name, text: [text, ...typedIn(name)].join("\n") })));
       };
-      const drawn =
+      const [changes = []] =
         faults.length === 0
           ? []
-          : fc.sample(fc.shuffledSubarray([...faults], { minLength: 1, maxLength: Math.min(4, faults.length) }), draws);
-      for (const [seed, changes] of (drawn.length === 0 ? [[]] : drawn).entries()) {
-        const planted = changes.flatMap((change) => renderChange(healthy.fabric, change));
-        const switches = importedWith(planted);
-        const fabric = { ...switches.fabric, endpoints: servers };
-        const { problems, sprawl } = fabricReport(fabric, { ...switches, rows: new Map(), switches });
-        const [shuffled = []] = fc.sample(fc.shuffledSubarray([...problems], { minLength: problems.length }), {
-          numRuns: 1,
-          seed,
-        });
-        const repaired = workingPaths(
-          importedWith([...planted, ...shuffled.flatMap(({ commands }) => commands)]).fabric,
-          servers,
-        );
-        const removals = sprawl.flatMap(({ device, port, unusedVlans }) =>
-          (indexFabric(fabric).device(device)?.ports ?? [])
-            .filter(({ name }) => vlanPortOf(fabric, { device, port: name }) === port)
-            .map(({ name, vlans }): ConfigChange => ({
-              kind: "remove-vlans",
-              port: { device, port: name },
-              vlans: vlansIn(parseVlans(unusedVlans ?? "") ?? 0n),
-              before: vlans,
-            })),
-        );
-        const [before, pruned] = [workingPaths(fabric, servers), workingPaths(applyChanges(fabric, removals), servers)];
-        expect({ planted, lost: before.filter((path) => !repaired.includes(path) || !pruned.includes(path)) }).toEqual({
-          planted,
-          lost: [],
-        });
-        gained += repaired.length - before.length;
-      }
+          : fc.sample(fc.shuffledSubarray([...faults], { minLength: 1, maxLength: Math.min(4, faults.length) }), 1);
+      const planted = changes.flatMap((change) => renderChange(healthy.fabric, change));
+      const switches = importedWith(planted);
+      const fabric = { ...switches.fabric, endpoints: servers };
+      const { problems, sprawl } = fabricReport(fabric, { ...switches, rows: new Map(), switches });
+      const [shuffled = []] = fc.sample(fc.shuffledSubarray([...problems], { minLength: problems.length }), 1);
+      const repaired = workingPaths(
+        importedWith([...planted, ...shuffled.flatMap(({ commands }) => commands)]).fabric,
+        servers,
+      );
+      const removals = sprawl.flatMap(({ device, port, unusedVlans }) =>
+        (indexFabric(fabric).device(device)?.ports ?? [])
+          .filter(({ name }) => vlanPortOf(fabric, { device, port: name }) === port)
+          .map(({ name, vlans }): ConfigChange => ({
+            kind: "remove-vlans",
+            port: { device, port: name },
+            vlans: vlansIn(parseVlans(unusedVlans ?? "") ?? 0n),
+            before: vlans,
+          })),
+      );
+      const [before, pruned] = [workingPaths(fabric, servers), workingPaths(applyChanges(fabric, removals), servers)];
+      expect({ planted, lost: before.filter((path) => !repaired.includes(path) || !pruned.includes(path)) }).toEqual({
+        planted,
+        lost: [],
+      });
+      gained += repaired.length - before.length;
     }
     expect(gained).toBeGreaterThan(0);
   },

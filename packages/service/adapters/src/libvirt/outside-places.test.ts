@@ -130,7 +130,7 @@ describe("a value that refers to something outside the VM", () => {
         });
         expect(reports).not.toEqual([]);
       }),
-      { seed: 20, numRuns: 5 },
+      { numRuns: 5 },
     );
   });
 });

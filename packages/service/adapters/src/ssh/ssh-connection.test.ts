@@ -124,7 +124,7 @@ it("passes any characters in a command unchanged", async () => {
       const { stdout } = await run(connection, ["printf", "%s\\n.", ...words]);
       expect(stdout).toBe(words.map((text) => `${text}\n.`).join(""));
     }),
-    { numRuns: 15, seed: 1 },
+    { numRuns: 15 },
   );
 });
 

@@ -75,7 +75,7 @@ describe("the address of a host", () => {
         const url = new URL(hostDestination(`${login}@${address}:${port}`).uri);
         expect([decodeURIComponent(url.username), url.hostname, url.port]).toEqual([login, address, String(port)]);
       }),
-      { seed: 20, numRuns: 300 },
+      { numRuns: 300 },
     );
   });
 });

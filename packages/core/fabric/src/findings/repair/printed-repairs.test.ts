@@ -69,7 +69,7 @@ describe.each([
           expect([...before].filter((pair) => !after.has(pair))).toEqual([]);
         }
       }),
-      { numRuns, seed: 20 },
+      { numRuns },
     );
   });
 
@@ -79,7 +79,7 @@ describe.each([
         const changes = printedRepairs(described).flat();
         expect(changes.flatMap((change) => faultsOf(described, change))).toEqual([]);
       }),
-      { numRuns, seed: 21 },
+      { numRuns },
     );
   });
 
@@ -97,7 +97,7 @@ describe.each([
         const commands = lacking.map((change) => repairText(indexFabric(described), [change]));
         expect(commands.filter((text) => !text.startsWith("check ") && removing.test(text))).toEqual([]);
       }),
-      { numRuns, seed: 22 },
+      { numRuns },
     );
   });
 });

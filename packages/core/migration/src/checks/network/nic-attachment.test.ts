@@ -76,7 +76,7 @@ describe("nicsAttachable", () => {
         expect(isSwitched ? [] : fixes.filter((fix) => fix.includes("ovs-vsctl"))).toEqual([]);
         expect(fixes.filter((fix) => removalCommand.test(fix))).toEqual([]);
       }),
-      { seed: 5, numRuns: 600 },
+      { numRuns: 600 },
     );
   });
 
@@ -90,7 +90,7 @@ describe("nicsAttachable", () => {
         // A passed-through card without a partner cannot move to any target.
         expect(blocked.every(({ rule }) => rule === "nic-device" && card.kind === "hostdev")).toBe(true);
       }),
-      { seed: 6, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 

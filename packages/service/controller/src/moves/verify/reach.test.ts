@@ -33,7 +33,7 @@ describe("a migrated VM", () => {
         expect(check.severity).toBe(reached === true ? "pass" : reached === false ? "warn" : "unknown");
         expect(check.fix).toBe(reached === false ? "trunkline migrate 'app 1' --to kvm1" : undefined);
       }),
-      { seed: 20, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 
