@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { countRun, countSkipped, failuresOf } from "./count-tests.ts";
+import { countRun, countSkipped, failuresOf, slowFilesOf } from "./count-tests.ts";
 
 const file = (status: string, ...results: readonly string[]) => ({
   status,
@@ -58,4 +58,16 @@ test("prints failures with their file and the first line of their error", () => 
     "tools/repo-checks/c.test.ts: SyntaxError: what",
   ]);
   expect(failuresOf(undefined)).toEqual([]);
+});
+
+test("names the files above their budget, the slowest first, unless they are listed as slow", () => {
+  const files = Object.entries({ quick: 5_000, slow: 5_100, slower: 9_000, "listed/a": 60_000 }).map(([name, ms]) => ({
+    name: `/somewhere/tools/${name}.test.ts`,
+    startTime: 100,
+    endTime: 100 + ms,
+  }));
+  expect(slowFilesOf(report(...files), "# unit tools/\nunit tools/listed/\n")).toEqual([
+    "above its budget of 5 s: tools/slower.test.ts, 9.0 s",
+    "above its budget of 5 s: tools/slow.test.ts, 5.1 s",
+  ]);
 });

@@ -4,6 +4,7 @@
  *     count-tests.ts REPORT EXIT_CODE     counts the tests in Vitest's JSON report
  *     count-tests.ts --skip LIST          counts all tests of `vitest list --json` as skipped
  *     count-tests.ts --failures REPORT    prints a line for each failure: file, test, first line of the error
+ *     count-tests.ts --slow REPORT        prints the unit files above their budget that main-tests.list does not name
  *
  * A run can fail without a failed test: a file cannot be loaded, an error occurs outside of a test, or the report is
  * missing. Each of these counts as one failure.
@@ -31,7 +32,7 @@ export function countRun(report: string | undefined, exitCode: number): Counts {
 
 export function failuresOf(report: string | undefined): readonly string[] {
   return (membersOf(parse(report), "testResults") ?? []).flatMap((file) => {
-    const name = textOf(file, "name").replace(/^.*?\/(?=(?:packages|libraries|testing|tools)\/)/, "");
+    const name = pathOf(file);
     const failed = (membersOf(file, "assertionResults") ?? []).filter((test) => memberOf(test, "status") === "failed");
     if (failed.length === 0 && memberOf(file, "status") === "failed")
       return [`${name}: ${firstLine(textOf(file, "message"))}`];
@@ -41,6 +42,25 @@ export function failuresOf(report: string | undefined): readonly string[] {
     });
   });
 }
+
+/** The duration of a unit file in `./test`. Exceeding it fails nothing, because the speed of machines varies. */
+const FILE_BUDGET_MS = 5_000;
+
+/** @param list the text of main-tests.list, whose unit files may be slow. */
+export function slowFilesOf(report: string | undefined, list: string): readonly string[] {
+  const listed = list.match(/(?<=^unit +)\S+/gm) ?? [];
+  return (membersOf(parse(report), "testResults") ?? [])
+    .map((file) => ({
+      path: pathOf(file),
+      ms: Number(memberOf(file, "endTime")) - Number(memberOf(file, "startTime")),
+    }))
+    .filter(({ path, ms }) => ms > FILE_BUDGET_MS && !listed.some((start) => path.startsWith(start)))
+    .toSorted((one, other) => other.ms - one.ms)
+    .map(({ path, ms }) => `above its budget of ${FILE_BUDGET_MS / 1_000} s: ${path}, ${(ms / 1_000).toFixed(1)} s`);
+}
+
+const pathOf = (file: unknown): string =>
+  textOf(file, "name").replace(/^.*?\/(?=(?:packages|libraries|testing|tools)\/)/, "");
 
 /** A missing or invalid list counts as one failure, because some test files could not be loaded. */
 export function countSkipped(list: string | undefined): Counts {
@@ -77,7 +97,7 @@ function membersOf(value: unknown, name: string): readonly unknown[] | undefined
   return Array.isArray(found) ? found : undefined;
 }
 
-function readText(path: string): string | undefined {
+export function readText(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8");
   } catch {
@@ -88,6 +108,11 @@ function readText(path: string): string | undefined {
 function main([first = "", second = ""]: readonly string[]): void {
   if (first === "--failures") {
     for (const line of failuresOf(readText(second))) process.stdout.write(`FAILED ${line}\n`);
+    return;
+  }
+  if (first === "--slow") {
+    const list = readFileSync(new URL("main-tests.list", import.meta.url), "utf8");
+    for (const line of slowFilesOf(readText(second), list)) process.stdout.write(`${line}\n`);
     return;
   }
   const counts = first === "--skip" ? countSkipped(readText(second)) : countRun(readText(first), Number(second));

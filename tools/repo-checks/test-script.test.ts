@@ -9,6 +9,7 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { makeMachine, type FakeMachine } from "./fake-machine.ts";
@@ -37,7 +38,8 @@ const node = `
 case "$*" in
   --version) echo v20.19.0 ;;
   *testing/bench/src/main.ts*) cat "$FAKE/bench"; exit "$(cat "$FAKE/bench.exit")" ;;
-  *" simulate "*) echo "simulates $3" >>"$FAKE/log" ;;
+  *" simulate "*) shift; echo "$*" >>"$FAKE/log"; ! grep -qxF "seed $4" "$FAKE/breaks" ;;
+  *" lab down") echo "lab down $3" >>"$FAKE/log" ;;
   *) exec ${process.execPath} "$@" ;;
 esac`;
 
@@ -49,7 +51,7 @@ beforeEach(() => {
   mkdirSync(join(repository, "tools/release"));
   for (const name of ["try", "try-debian", "try-image", "try-libraries", "try-rpm"])
     writeFileSync(join(repository, "tools/release", name), "#!/bin/sh\nexit 0\n", { mode: 0o755 });
-  for (const name of ["tools/repo-checks", "node_modules"])
+  for (const name of ["tools/repo-checks", "tools/long-tests", "node_modules"])
     symlinkSync(join(repositoryRoot, name), join(repository, name));
   writeFileSync(join(repository, "package-lock.json"), "{}");
   for (const name of ["packages.list", "release.list"])
@@ -57,6 +59,9 @@ beforeEach(() => {
   utimesSync(join(repository, "package-lock.json"), 0, 0);
   machine.command("npx", npx);
   machine.command("node", node);
+  // At idle priority, these tests would starve beside the others.
+  machine.command("chrt", '{ echo 0 >/proc/self/autogroup; } 2>/dev/null; shift 2; exec "$@"');
+  machine.command("git", "case $3 in describe) echo abc123 ;; diff) printf docs/start.md ;; esac");
   machine.command("tgtd", "exit 0");
   machine.command("chromium", "exit 0");
   machine.set("installed", "tgt", "chromium", "zsh", "fish", "ansible-core", "prometheus");
@@ -86,8 +91,8 @@ function runTest(...parts: readonly string[]) {
   return { ...ran, lastLine: ran.stdout.trimEnd().split("\n").at(-1) };
 }
 
-test("a successful run sums five static stages, the tests of all projects and one package", () => {
-  expect(runTest()).toMatchObject({ exitCode: 0, lastLine: "tests: 10 passed, 0 failed, 1 skipped" });
+test("a successful run sums the tests of all projects", () => {
+  expect(runTest()).toMatchObject({ exitCode: 0, lastLine: "tests: 4 passed, 0 failed, 1 skipped" });
 });
 
 test("continuous integration runs each test file in one of two shares, all packages and the benchmarks", () => {
@@ -101,6 +106,17 @@ test("continuous integration runs each test file in one of two shares, all packa
     expect(excluded).toEqual(named);
     expect(named.filter((path) => !existsSync(join(repositoryRoot, path)))).toEqual([]);
   }
+});
+
+test.each([
+  ["./test", "*main-commands.lab.test.ts*) [[ $* == *--exclude=testing/end-to-end/src/main-commands* ]] || exit 1"],
+  ["./test rest", "*oxlint*) exit 1"],
+])("continuous integration installs once, runs everything and fails if %s fails", (_, failure) => {
+  cpSync(join(repositoryRoot, ".ci"), join(machine.repository, ".ci"), { recursive: true });
+  machine.command("npx", `case "$*" in ${failure} ;; esac${npx}`);
+  const { exitCode, stdout } = machine.run('"$root/.ci/run"');
+  expect([exitCode, stdout.split("\n").at(-2)]).toEqual([1, "tests: 18 passed, 1 failed, 2 skipped"]);
+  expect(machine.lines("log").filter((line) => line.startsWith("npm ci"))).toHaveLength(1);
 });
 
 test("prints the output of a stage only if it fails or on request, but always a missed target", () => {
@@ -121,7 +137,10 @@ test("ignores exceeded speed limits of benchmarks, but not wrong results and err
 test("runs all stages after a failure and returns an error code", () => {
   machine.set("breaks", "tsc", "oxlint", "oxfmt", "knip");
   setReport("unit", 1, "passed", "failed", "failed");
-  expect(runTest()).toMatchObject({ exitCode: 1, lastLine: "tests: 4 passed, 7 failed, 0 skipped" });
+  expect(runTest("static", "unit", "web", "lab")).toMatchObject({
+    exitCode: 1,
+    lastLine: "tests: 3 passed, 7 failed, 0 skipped",
+  });
   expect(machine.lines("log").map((line) => line.split(" ").slice(1, 2).join())).toEqual([
     "run",
     "tsc",
@@ -160,33 +179,54 @@ test("runs long tests only on request", () => {
   ]);
 });
 
-const longList = readFileSync(join(repositoryRoot, "tools/repo-checks/long-tests.list"), "utf8").split("\n");
-const longFiles = longList.flatMap((line) => /^(?:testing |networks )?(\S+\.test\.ts)/.exec(line)?.[1] ?? []);
-
 test("lists the long parts without installing anything, and runs only the named ones", () => {
   const { exitCode, stdout } = runTest("long", "--list");
   expect({ exitCode, log: machine.lines("log") }).toEqual({ exitCode: 0, log: [] });
-  expect(stdout).toMatch(/^faults +failures during a migration$/m);
-  expect(runTest("long", "faults", "sleep-anywhere")).toMatchObject({
+  expect(stdout).toMatch(/^faults +failures during a migration \[core\]$/m);
+  expect(runTest("long", "--changed", "HEAD", "--list").stdout).toMatch(/^manual .*\n$/);
+  expect(runTest("long", "faults")).toMatchObject({
     exitCode: 0,
-    lastLine: "tests: 2 passed, 0 failed, 0 skipped",
+    stdout: expect.stringMatching(/^faults +abc123 +\d+ +\d+ s +1 passed$/m),
+    lastLine: "tests: 1 passed, 0 failed, 0 skipped",
   });
-  expect(machine.lines("log").filter((line) => /vitest run|simulates/.test(line))).toEqual([
+  expect(machine.lines("log").filter((line) => /vitest run|simulate/.test(line))).toEqual([
     expect.stringMatching(/--project lab .*json testing\/end-to-end\/src\/faults.lab.test.ts$/),
-    "simulates sleep-anywhere",
   ]);
   expect(runTest("long", "everything")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("long --list") });
 });
 
-test("all long parts together run each listed file, and each file exists", () => {
-  // Counting the tests of each part would start Node more than a hundred times.
-  machine.command("node", 'if [ "$1" = --version ]; then echo v20.19.0; else echo 1 0 0; fi');
-  expect(runTest("long").exitCode).toBe(0);
-  const runs = machine.lines("log").filter((line) => line.includes("vitest run"));
-  expect(runs.flatMap((line) => line.split(" ").filter((word) => word.endsWith(".test.ts"))).toSorted()).toEqual(
-    longFiles.toSorted(),
-  );
-  expect(longFiles.filter((file) => !existsSync(join(repositoryRoot, file)))).toEqual([]);
+test("all long parts together run each listed file", () => {
+  const list = readFileSync(join(repositoryRoot, "tools/long-tests/long-tests.list"), "utf8");
+  const filesIn = (text: string) => text.match(/\S+\.test\.ts/g)?.toSorted();
+  expect(machine.run('"$root/test" long', { TRUNKLINE_MINUTES: "0" }).exitCode).toBe(0);
+  expect(filesIn(machine.lines("log").join("\n"))).toEqual(filesIn(list));
+});
+
+test("crash runs replay failed seeds, and draw different seeds on each processor", () => {
+  machine.set("breaks", "seed 211");
+  const { exitCode, stdout } = runTest("long", "crash-anywhere");
+  expect([exitCode, stdout]).toEqual([
+    1,
+    expect.stringContaining("FAILED trunkline simulate crash-anywhere --seed 211 "),
+  ]);
+  expect(new Set(machine.lines("log").filter((line) => /--within [1-9]/.test(line))).size).toBe(availableParallelism());
+});
+
+test("holds the lock of the machine while a lab runs, and passes the failed seeds", () => {
+  const isFree = 'flock --nonblock "$TRUNKLINE_SYSTEM_ROOT/tmp/trunkline-labs.lock" true';
+  machine.command("npx", `${isFree} || echo "locked, $TRUNKLINE_REPLAY"${npx}`);
+  expect(runTest("long", "whole-vm").stdout).toMatch(/^locked, .*577538221:r4v4/m);
+  expect(machine.run(isFree).exitCode).toBe(0);
+});
+
+test.each([
+  ["passed", ["uses", "uses", "down"]],
+  ["failed", ["uses", "down", "uses", "down"]],
+])("files that have %s and their shared lab: %j", (status, expected) => {
+  setReport("lab", 0, status);
+  machine.command("npx", `echo "lab uses $TRUNKLINE_COMPLETE_LAB" >>"$FAKE/log"${npx}`);
+  runTest("long", "lvm", "cpu-limits");
+  expect(machine.lines("log").flatMap((line) => /^lab (\w+) shared\d+$/.exec(line)?.[1] ?? [])).toEqual(expected);
 });
 
 test("without root, skips, counts and explains only the lab tests", () => {
