@@ -76,7 +76,11 @@ describe("tokens", () => {
     const send = async () => await service.app.inject({ url: "/api/v1/me", headers: bearer(secret) });
     expect((await send()).statusCode).toBe(200);
     service.clock.pass(2_000);
-    expect(problemIn(await send())).toMatchObject({ status: 401, code: "auth.invalid", detail: /expired/ });
+    expect(problemIn(await send())).toMatchObject({
+      status: 401,
+      code: "auth.invalid",
+      detail: expect.stringContaining("expired"),
+    });
   });
 
   it("are created by an admin, shown once, stored as a hash, and revoked", async () => {
@@ -103,7 +107,7 @@ describe("tokens", () => {
   it("of the last admin cannot be removed", async () => {
     const headers = bearer(service.tokens.admin);
     const answer = await service.app.inject({ method: "DELETE", url: "/api/v1/tokens/the-admin", headers });
-    expect(problemIn(answer)).toMatchObject({ status: 400, detail: /last admin/ });
+    expect(problemIn(answer)).toMatchObject({ status: 400, detail: expect.stringContaining("last admin") });
   });
 
   it("in memory work without the store", async () => {
@@ -147,7 +151,10 @@ describe("logins with a password", () => {
         headers: { cookie: current, "sec-fetch-site": "same-origin" },
         payload: { password, newPassword: "another horse, another battery" },
       });
-    expect(problemIn(await change("a wrong one"))).toMatchObject({ status: 400, detail: /current password/ });
+    expect(problemIn(await change("a wrong one"))).toMatchObject({
+      status: 400,
+      detail: expect.stringContaining("current password"),
+    });
     expect((await change(user.password)).statusCode).toBe(204);
     const me = async (cookie: string) => await service.app.inject({ url: "/api/v1/me", headers: { cookie } });
     expect((await me(current)).json()).toMatchObject({ actor: "ada", hasPassword: true });
@@ -196,7 +203,7 @@ describe("logins with a password", () => {
     const removed = await service.app.inject({ method: "DELETE", url, headers: own });
     const demoted = await service.app.inject({ method: "POST", url, headers: own, payload: { role: "viewer" } });
     for (const answer of [removed, demoted])
-      expect(problemIn(answer)).toMatchObject({ status: 400, detail: /last admin/ });
+      expect(problemIn(answer)).toMatchObject({ status: 400, detail: expect.stringContaining("last admin") });
     expect(await service.store.accounts.users()).toMatchObject([{ name: "ada", role: "admin" }]);
   });
 

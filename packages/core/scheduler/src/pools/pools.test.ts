@@ -162,7 +162,7 @@ describe("reservations", () => {
     const ruleIndex = new HostReservations(cluster, []);
     expect(ruleIndex.check(first, second.host)).toMatchObject({
       severity: "block",
-      message: /h2 has only 6 unreserved/,
+      message: expect.stringContaining("h2 has only 6 unreserved"),
     });
     expect(ruleIndex.check(third, first.host)).toBeUndefined();
     const arriving = { vm: second.id, target: first.host, memoryMiB: 512 };
