@@ -130,6 +130,18 @@ test.each<readonly [string, ConfigChange, FabricSpec, RegExp]>([
   expect(objections[0]).toMatch(expected);
 });
 
+test.each([
+  [9216, false],
+  [1500, true],
+  [undefined, true],
+])("a change of the MTU from 9000 to %s is withheld: %s", (mtu, isWithheld) => {
+  const reasons = reasonsAgainst(
+    { kind: "set-mtu", port: fabricEnd("s1/east"), ...(mtu !== undefined && { mtu }), before: 9000 },
+    { ports: { "s1/east": { vlans: portVlans("trunk 20,30"), mtu: 9000 } } },
+  );
+  expect(reasons).toEqual(isWithheld ? [expect.stringContaining("larger than the new MTU")] : []);
+});
+
 test("of two repairs that would create a loop together, only the first one is proposed", () => {
   const fabric = buildFabric({
     ...spec,
