@@ -5,23 +5,25 @@
 import { operationIds, operations, userHeader } from "@trunkline/api";
 import type { Operation } from "@trunkline/api";
 import { mayAct, roles } from "@trunkline/model";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { systemRandom } from "@trunkline/adapters";
 import { addToken, mintCredential } from "./auth/credentials.ts";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
 
 let service: ServiceFixture;
-beforeEach(async () => {
+
+/** A hook that starts the service. @returns its cleanup. */
+async function start(): Promise<() => Promise<void>> {
   service = await startService();
-});
-afterEach(async () => {
-  await service[Symbol.asyncDispose]();
-});
+  return async () => await service[Symbol.asyncDispose]();
+}
 
 const urlOf = (operation: Operation): string => operation.path.replaceAll(/:\w+/g, "h9");
 
 describe("the rights of each role", () => {
+  beforeAll(start);
+
   it.each(operationIds.filter((id) => operations[id].role !== "none" && id !== "events.follow"))("%s", async (id) => {
     const operation: Operation = operations[id];
     const send = async (headers: Record<string, string>) => {
@@ -39,8 +41,12 @@ describe("the rights of each role", () => {
         code: "auth.forbidden",
       });
   });
+});
 
-  it("are recorded: a refused action changes nothing, but is in the audit log beside an allowed one", async () => {
+describe("a refused action", () => {
+  beforeEach(start);
+
+  it("changes nothing, but is in the audit log beside an allowed one", async () => {
     const pause = { method: "POST", url: "/api/v1/automation/pause", payload: { reason: "because" } } as const;
     await service.app.inject(pause);
     await service.app.inject({ ...pause, headers: bearer(service.tokens.viewer) });
@@ -57,6 +63,8 @@ describe("the rights of each role", () => {
 });
 
 describe("tokens", () => {
+  beforeEach(start);
+
   it("of commands on this machine contain the name of the local user, but other tokens cannot set a name", async () => {
     const spec = { kind: "token", actor: "local", role: "admin", livesMs: null } as const;
     const { record, secret } = mintCredential(spec, service.clock, systemRandom);
@@ -138,6 +146,7 @@ describe("logins with a password", () => {
   const resume = async (headers: Record<string, string>) =>
     await service.app.inject({ method: "POST", url: "/api/v1/automation/resume", headers });
 
+  beforeEach(start);
   beforeEach(async () => {
     await addUser(service);
   });

@@ -6,18 +6,21 @@ import { connect } from "node:net";
 import type { AddressInfo } from "node:net";
 import { problemSchema } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { listen } from "./listen.ts";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
 
 let service: ServiceFixture;
-beforeEach(async () => {
+beforeAll(async () => {
   service = await startService();
 });
-afterEach(async () => {
-  const health = await service.app.inject("/health");
+afterAll(async () => {
   await service[Symbol.asyncDispose]();
+});
+afterEach(async () => {
+  vi.restoreAllMocks();
+  const health = await service.app.inject("/health");
   if (health.statusCode !== 200) throw new Error("the service did not survive the request");
 });
 
