@@ -31,15 +31,15 @@ export function surveyOf(host: Host, label: HostName): readonly VmSurvey[] {
     const copy = host.copies.get(summary.id);
     const vm = copy?.vm ?? host.definitions.get(summary.id)?.vm;
     const traffic = copy === undefined ? undefined : Math.round(copy.trafficBytes);
-    return {
-      ...summary,
+    // Extends the new summary, because a spread with further fields is slow, and every poll surveys every VM.
+    return Object.assign(summary, {
       vcpus: vm?.vcpus ?? 1,
       cpuTimeNs: copy === undefined ? undefined : Math.round(copy.cpuTimeNs),
       cpuWaitNs: copy === undefined ? undefined : Math.round(copy.cpuWaitNs),
       memoryInUseMiB: copy === undefined ? undefined : Math.round(copy.vm.memoryInUseBytes / bytesPerMiB),
       rxBytes: traffic,
       txBytes: traffic,
-    };
+    });
   });
 }
 

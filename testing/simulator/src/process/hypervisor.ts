@@ -554,10 +554,10 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
   }
 
   async #answered<T>(
-    { vm, deadlineMs = pace.questionDeadlineMs, thinkMs = pace.questionMs, ...question }: Question,
+    { name, doing, signal, vm, deadlineMs = pace.questionDeadlineMs, thinkMs = pace.questionMs }: Question,
     serve: (host: Host, answer: Answer<T>, connection: Connection) => void,
   ): Promise<T> {
-    return await this.#line.call<T>({ ...question, vm, deadlineMs, thinkMs }, serve);
+    return await this.#line.call<T>({ name, doing, signal, vm, deadlineMs, thinkMs }, serve);
   }
 }
 
