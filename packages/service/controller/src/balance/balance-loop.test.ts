@@ -10,6 +10,10 @@ import type { BalanceSettings } from "../index.ts";
 
 const minuteMs = 60_000;
 const maxBatches = 100;
+/** The time in which loads are observed, and three plans after it. */
+const firstBatchMinutes = 7;
+/** The time for which a VM does not return to a host that it has left. */
+const returnMinutes = 18;
 let clock: VirtualClock;
 let store: Store;
 let service: Service;
@@ -24,6 +28,7 @@ const defaultSettings: BalanceSettings = {
   threshold: 4,
   intervalMs: minuteMs,
   watchMs: 3 * minuteMs,
+  restMs: 3 * minuteMs,
   maxMoves: 10,
   shadowThreshold: 0,
 };
@@ -44,7 +49,7 @@ async function begin(balance: BalanceSettings, log: ServiceLog): Promise<void> {
     world,
     store,
     as: "service",
-    observeIntervalMs: 5_000,
+    observeIntervalMs: 10_000,
     maxMoves: 4,
     balance,
     log,
@@ -122,7 +127,7 @@ describe("full automation", () => {
     await pass(2);
     expect(await batches()).toEqual([]);
     const before = await scoreNow();
-    await pass(60);
+    await pass(returnMinutes);
     const made = await batches();
     expect(made.length).toBeGreaterThan(0);
     expect(new Set(made.map(({ origin }) => origin))).toEqual(new Set(["drs"]));
@@ -132,23 +137,23 @@ describe("full automation", () => {
     expect(dropped.filter(({ state }) => state !== "called-off")).toEqual([]);
     expect(dropped.length).toBeLessThan(steps.length / 4);
     expect(await scoreNow()).toBeGreaterThan(before + 1);
-    // No VM returned to a host within the hour, and the next hour brings no further batch.
+    // No VM returned to a host while it was barred, and no batch follows when it may return.
     const moved = steps.filter(({ state }) => state === "moved");
     for (const vm of new Set(moved.map((step) => step.vm))) {
       const own = moved.filter((step) => step.vm === vm);
       expect(new Set(own.flatMap(({ source, target }) => [source, target])).size).toBe(own.length + 1);
       expect(own.length).toBeLessThanOrEqual(2);
     }
-    await pass(60);
+    await pass(returnMinutes);
     expect(await batches()).toHaveLength(made.length);
   });
 
   it("starts no migrations while automation is paused, and continues when it is resumed", async () => {
     await clock.run(service.automation.pause("an upgrade", "ada"));
-    await pass(20);
+    await pass(firstBatchMinutes);
     expect(await batches()).toEqual([]);
     await clock.run(service.automation.resume("ada"));
-    await pass(5);
+    await pass(2);
     expect((await batches()).length).toBeGreaterThan(0);
   });
 });
@@ -164,7 +169,7 @@ describe("a balance threshold for comparison", () => {
 
   it("starts no migrations, but logs those that it would start", async () => {
     await begin({ ...defaultSettings, automation: "manual", shadowThreshold: 4 }, log);
-    await pass(20);
+    await pass(firstBatchMinutes);
     expect(await batches()).toEqual([]);
     expect(comparisons().length).toBeGreaterThan(0);
     for (const line of comparisons())
@@ -175,12 +180,12 @@ describe("a balance threshold for comparison", () => {
 
   it("logs nothing if it equals the active threshold, and otherwise logs the migrations that it would not start", async () => {
     await begin({ ...defaultSettings, shadowThreshold: 4 }, log);
-    await pass(20);
+    await pass(firstBatchMinutes);
     expect((await batches()).length).toBeGreaterThan(0);
     expect(comparisons()).toEqual([]);
     await end();
     await begin({ ...defaultSettings, shadowThreshold: 1 }, log);
-    await pass(20);
+    await pass(firstBatchMinutes);
     const [batch] = await batches();
     const moved = logged.filter((text) => text.startsWith("balancing: ") && text.includes(" from "));
     expect(batch).toBeDefined();

@@ -31,15 +31,15 @@ it("VMs restart elsewhere if their host fails while it is emptied to sleep, also
       const service = new Service({ ...options, as: "service" });
       await service.start();
       for (const name of ["h5", "h6"]) await service.hosts.changePower(hostName(name), "standby", "ann");
-      await clock.sleep(300_000, never);
+      await clock.sleep(120_000, never);
       expect((await service.hosts.standby(hostName("h6"))).phase).toBe("asleep");
       await service.hosts.changePower(hostName("h1"), "standby", "ann");
       await clock.sleep(5_000, never);
       expect(cluster.runningOn("vm6")).toEqual(["h1"]);
       cluster.turnOff("h1");
-      await clock.sleep(600_000, never);
+      await clock.sleep(240_000, never);
       cluster.turnOn("h1");
-      await clock.sleep(600_000, never);
+      await clock.sleep(240_000, never);
       expect((await service.hosts.standby(hostName("h1"))).phase).toBe("asleep");
       await service.stop(AbortSignal.abort());
     })(),

@@ -16,16 +16,17 @@ import type { ClusterSpec, SimulatedProcess } from "@trunkline/simulator";
 
 const never = new AbortController().signal;
 const hosts = ["h1", "h2", "h3"];
+/** Shortens the copies in the test that repeats a batch for each of its writes. */
+const fastLinkBps = 10e9;
 
 /** h1 and h2 have room for one large VM each, and h3 has room for one in addition to its own VM. */
-const spec: ClusterSpec = {
+const spec: Pick<ClusterSpec, "hosts" | "vms"> = {
   hosts: hosts.map((name, at) => ({
     name,
     memoryMiB: 1536,
     cpuThreads: 8,
     migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
   })),
-  ...oneSwitch(hosts, 1e9),
   vms: [
     { name: "vm1", host: "h1", memoryMiB: 1024, dirtyRateBps: 50e6, workingSetMiB: 16, persistent: true },
     { name: "vm2", host: "h2", memoryMiB: 1024, dirtyRateBps: 50e6, workingSetMiB: 16, persistent: true },
@@ -56,9 +57,9 @@ class Controllers {
   store: OpenStore;
   #count = 0;
 
-  constructor(clock: VirtualClock, store: OpenStore) {
+  constructor(clock: VirtualClock, store: OpenStore, rateBps: number) {
     this.clock = clock;
-    this.cluster = new SimulatedCluster({ ...spec, seed: 1, clock });
+    this.cluster = new SimulatedCluster({ ...spec, ...oneSwitch(hosts, rateBps), seed: 1, clock });
     this.store = store;
   }
 
@@ -122,9 +123,9 @@ function proxied<T extends object>(original: T, changes: Partial<T>): T {
   });
 }
 
-async function inVirtualTime(play: (controllers: Controllers) => Promise<void>): Promise<void> {
+async function inVirtualTime(play: (controllers: Controllers) => Promise<void>, rateBps = 1e9): Promise<void> {
   const clock = new VirtualClock();
-  const controllers = new Controllers(clock, await openStore({ path: ":memory:", clock }));
+  const controllers = new Controllers(clock, await openStore({ path: ":memory:", clock }), rateBps);
   await clock.run(play(controllers));
   await controllers.store.close();
 }
@@ -253,7 +254,7 @@ describe("a batch on simulated hosts", () => {
         const first = await controllers.begin();
         const { id } = await first.service.batches.request(moveSpec(), "ada", never);
         while (first.process.isAlive && (await controllers.store.intents.findBatch(id))?.state === "running")
-          await controllers.clock.sleep(100, never);
+          await controllers.clock.sleep(500, never);
         hasDied = !first.process.isAlive;
         controllers.diesAfter = Infinity;
         let last = first.service;
@@ -277,7 +278,7 @@ describe("a batch on simulated hosts", () => {
         for (const [name, host] of places) expect(controllers.cluster.runningOn(name)).toEqual([host]);
         expect(controllers.cluster.violations()).toEqual([]);
         await last.stop(AbortSignal.abort());
-      });
+      }, fastLinkBps);
       if (!hasDied) break;
       deaths += 1;
     }

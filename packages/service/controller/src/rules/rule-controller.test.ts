@@ -25,12 +25,14 @@ function start(automation: "manual" | "full"): Service {
     shadowThreshold: 0,
   } as const;
   const { world } = cluster.connect("ruling");
-  return new Service({ world, store, as: "service", observeIntervalMs: 5_000, maxMoves: 4, balance, log: silentLog });
+  return new Service({ world, store, as: "service", observeIntervalMs: 10_000, maxMoves: 4, balance, log: silentLog });
 }
 
 beforeEach(async () => {
   clock = new VirtualClock();
-  cluster = new SimulatedCluster({ ...demoCluster(1), seed: 1, clock });
+  // Routes and flows take most of the time of a plan, and rules do not depend on them.
+  const { fabric: _, ...demo } = demoCluster(1);
+  cluster = new SimulatedCluster({ ...demo, seed: 1, clock });
   store = await openStore({ path: ":memory:", clock });
   service = start("full");
   await clock.run(service.start());
@@ -108,7 +110,7 @@ describe("a new must rule", () => {
     const [host, [one = "", other = ""]] = crowdedHost();
     await clock.run(service.rules.add(spec("together", [one, other]), "ann"));
     await clock.run(service.hosts.enterMaintenance(host, "ann"));
-    await pass(20);
+    await pass(8);
     expect(vmsOn(host)).toEqual([]);
     expect(placeOf(one)).toBe(placeOf(other));
     expect(await ruleStates()).toEqual(["kept"]);
@@ -122,7 +124,7 @@ describe("a new must rule", () => {
     const blocked = plan.blocked.find(({ name }) => name === one);
     expect(blocked?.why).toContain(`rule on-${one} says that ${one} must run on ${host}`);
     await clock.run(service.hosts.enterMaintenance(host, "ann"));
-    await pass(20);
+    await pass(8);
     expect(vmsOn(host)).toEqual([one]);
   });
 

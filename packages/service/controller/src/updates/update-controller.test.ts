@@ -30,7 +30,7 @@ async function play(
 ): Promise<void> {
   const clock = new VirtualClock();
   const hosts = plainHosts(names).map((host) => ({ ...host, updates: { packages: host.name === "h3" ? 0 : 3 } }));
-  const cluster = new SimulatedCluster({ hosts, ...oneSwitch(names, 1e9), vms, seed: 1, clock, ...change });
+  const cluster = new SimulatedCluster({ hosts, ...oneSwitch(names, 10e9), vms, seed: 1, clock, ...change });
   const store = await openStore({ path: ":memory:", clock });
   const { world } = cluster.connect("controller");
   const given = { world, store, observeIntervalMs: 10_000, maxMoves: 4, log: silentLog, ...settings };

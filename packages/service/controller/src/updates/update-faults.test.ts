@@ -58,7 +58,8 @@ describe("a VM on the host", () => {
   it.each(["emptying", "installing", "checking"] as const)(
     "cannot arrive by a migration in phase %s",
     async (phase) => {
-      await UpdateScenario.play(spec, async (stage) => {
+      // With slow links, the host is still being emptied at the request.
+      await UpdateScenario.play(clusterOf(3, {}, 1e9), async (stage) => {
         await stage.begin(["h1"]);
         await stage.reaches(phase);
         await stage.clock.sleep(2_000, never);
@@ -121,7 +122,7 @@ describe("a host fails and stays empty", () => {
       await stage.begin(["h1", "h2"]);
       expect(await failureOf(stage)).toContain(why);
     };
-    await UpdateScenario.play(clusterOf(3), act, { updates: { installMs: 300_000 } });
+    await UpdateScenario.play(clusterOf(3), act, { updates: { installMs: 60_000 } });
   });
 
   it("if the reboot does nothing, and cannot be taken back while it may still reboot", async () => {
@@ -148,7 +149,7 @@ describe("a host fails and stays empty", () => {
 });
 
 describe("a host that does not boot", () => {
-  const updates = { bootMs: 200_000 };
+  const updates = { bootMs: 100_000 };
 
   it("is turned off and on once, and then updated", async () => {
     const act = async (stage: UpdateScenario): Promise<void> => {
@@ -205,7 +206,7 @@ it.each([3, 6])("the VMs of another of %i hosts restart if that host is isolated
     expect(cluster.supply("h2").switched.off).toBe(1);
     expect([(await stage.rest()).state, stage.countsOf("h1")]).toEqual(["completed", [1, 1]]);
   };
-  await UpdateScenario.play(clusterOf(count, { ...powered, bootMs: 600_000 }), act, { failover });
+  await UpdateScenario.play(clusterOf(count, { ...powered, bootMs: 300_000 }), act, { failover });
 });
 
 describe("a host is installed and rebooted once", () => {

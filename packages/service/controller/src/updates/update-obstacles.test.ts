@@ -37,14 +37,15 @@ it("a removal is in the plan, and pauses the run once before a VM moves", async 
 });
 
 it("an inhibitor is named, and its host can be taken back because it got no order to reboot", async () => {
-  await UpdateScenario.play(clusterOf(3), async (stage) => {
+  const act = async (stage: UpdateScenario): Promise<void> => {
     stage.cluster.packages("h1").inhibitors = ["backup"];
     await stage.begin(["h1"]);
     await stage.until(async () => (await reasonOf(stage)) === "its reboot is blocked by backup");
     expect(await stage.rest()).toMatchObject({ state: "stopped", hosts: [{ orders: [], failedIn: "rebooting" }] });
     await stage.service.hosts.exitMaintenance(h1, "ann");
     expect(stage.countsOf("h1")).toEqual([1, 0]);
-  });
+  };
+  await UpdateScenario.play(clusterOf(3), act, { updates: { bootMs: 200_000 } });
 });
 
 it("a refused order to reboot is shown until the host accepts one", async () => {

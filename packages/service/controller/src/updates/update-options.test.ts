@@ -100,7 +100,7 @@ describe("several hosts at once", () => {
     ]);
     return most;
   };
-  const slow = { updates: { packages: 3, installMs: 300_000 } };
+  const slow = { updates: { packages: 3, installMs: 90_000 } };
 
   it.each([
     ["in one fault domain", 2, 8_192, () => "rack1"],

@@ -17,11 +17,14 @@ export const options: UpdateOptions = { return: "home", reboot: "needed" };
 export const plainVm = { memoryMiB: 1_024, dirtyRateBps: 50e6, workingSetMiB: 16, persistent: true };
 export const powered = { power: [{ method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] }] } as const;
 
+/** Installation and boot are short, but each spans several steps of a run and two polls of the host. */
+const quickHost = { updates: { packages: 3, installMs: 20_000 }, bootMs: 30_000 };
+
 /** Hosts `h1` to `hN` with three updates and two VMs each. */
-export function clusterOf(count: number, host: Partial<HostSpec> = {}, rateBps = 1e9): ClusterSpec {
+export function clusterOf(count: number, host: Partial<HostSpec> = {}, rateBps = 10e9): ClusterSpec {
   const names = Array.from({ length: count }, (_, at) => `h${at + 1}`);
   return {
-    hosts: plainHosts(names).map((plain) => ({ ...plain, updates: { packages: 3 }, ...host })),
+    hosts: plainHosts(names).map((plain) => ({ ...plain, ...quickHost, ...host })),
     ...oneSwitch(names, rateBps),
     vms: names.flatMap((name) => ["a", "b"].map((letter) => ({ ...plainVm, name: `${name}${letter}`, host: name }))),
   };
