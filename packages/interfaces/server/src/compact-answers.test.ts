@@ -2,7 +2,7 @@
 import { request } from "node:http";
 import type { IncomingMessage } from "node:http";
 import { gunzipSync } from "node:zlib";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import { acceptsGzip } from "./compact-answers.ts";
 import { listen } from "./listen.ts";
@@ -11,11 +11,11 @@ import type { ServiceFixture } from "./service.fixture.ts";
 
 let service: ServiceFixture;
 let url: string;
-beforeEach(async () => {
+beforeAll(async () => {
   service = await startService();
   url = await listen(service.app, { host: "127.0.0.1", port: 0 });
 });
-afterEach(async () => {
+afterAll(async () => {
   await service[Symbol.asyncDispose]();
 });
 

@@ -12,7 +12,7 @@ it("a combined deadline fires even after garbage collection", async () => {
       resolve((either.reason as Error).name);
     });
   });
-  for (let round = 0; round < 5; round += 1) collect();
+  // A weak reference keeps its target until the current task ends, so only a later collection can lose the deadline.
   const keepsProcessAlive = setInterval(collect, 5);
   expect(await fired).toBe("TimeoutError");
   clearInterval(keepsProcessAlive);

@@ -53,10 +53,10 @@ function file(path: string, text: string): void {
 
 function run([name = "", ...words]: readonly string[]) {
   const env = { PATH: `${folder}/bin:${process.env["PATH"]}` };
-  for (const fake of dangerous) {
-    const found = execFileSync("sh", ["-c", 'command -v "$1"', "sh", fake], { env, encoding: "utf8" }).trim();
-    if (found !== join(folder, "bin", fake)) throw new Error(`${fake} would be ${found}`);
-  }
+  const lookUp = ["-c", 'for fake; do command -v "$fake"; done', "sh", ...dangerous];
+  const found = execFileSync("sh", lookUp, { env, encoding: "utf8" }).split("\n");
+  for (const [at, fake] of dangerous.entries())
+    if (found[at] !== join(folder, "bin", fake)) throw new Error(`${fake} would be ${found[at]}`);
   return spawnSync(name, words, { env, encoding: "utf8" });
 }
 
