@@ -139,7 +139,7 @@ test.each([
     { kind: "set-mtu", port: fabricEnd("s1/east"), ...(mtu !== undefined && { mtu }), before: 9000 },
     { ports: { "s1/east": { vlans: portVlans("trunk 20,30"), mtu: 9000 } } },
   );
-  expect(reasons).toEqual(isWithheld ? [expect.stringContaining("larger than the new MTU")] : []);
+  expect(reasons).toEqual(isWithheld ? ["s1/east: the port may receive packets that are larger than the new MTU"] : []);
 });
 
 test("of two repairs that would create a loop together, only the first one is proposed", () => {
