@@ -115,6 +115,8 @@ export interface Device {
     readonly irb?: "asymmetric" | "symmetric";
     /** VLANs that the endpoint maps to their VNI. Default: all. */
     readonly vlans?: readonly number[];
+    /** VLANs that the endpoint exchanges only with the endpoints of the same island, as with other route targets. */
+    readonly islands?: readonly { readonly name: string; readonly vlans: readonly number[] }[];
   };
   readonly migration?: { readonly segment: string; readonly address: string };
   readonly networks?: readonly NamedNetwork[];

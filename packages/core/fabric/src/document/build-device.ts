@@ -26,7 +26,13 @@ export function buildDevice(part: DevicePart, mtu: number | undefined, resolver:
     interfaces: part.interfaces?.map(defined),
     routes: part.routes?.map(defined),
     discards: part.discards?.map(defined),
-    vtep: vtep && defined({ ...vtep, vlans: vtep.vlans && resolver.all(vtep.vlans, part.site).vlans }),
+    vtep:
+      vtep &&
+      defined({
+        ...vtep,
+        vlans: vtep.vlans && resolver.all(vtep.vlans, part.site).vlans,
+        islands: vtep.islands?.map((island) => ({ ...island, vlans: resolver.all(island.vlans, part.site).vlans })),
+      }),
     migration,
     networks: part.networks?.map((network): NamedNetwork =>
       defined({

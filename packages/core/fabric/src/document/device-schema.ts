@@ -130,6 +130,7 @@ export const device = entry("device", {
     address,
     irb: oneOf("routing mode between segments", ["asymmetric", "symmetric"]).optional(),
     vlans: vlanItems.optional(),
+    islands: list("islands", entry("island", { name, vlans: vlanItems })).optional(),
   }).optional(),
   migration: entry("migration interface", { segment: name, address }).optional(),
   networks: list(

@@ -78,10 +78,12 @@ function parsedYaml(text: string, file: string, lines: LineCounter): Document {
   }
 }
 
-/** Refuses aliases: fabrics do not need them, and a malicious document could use them to exhaust memory. */
+/** Limits the uses of an anchor, because a malicious document could exhaust memory with them. */
+const aliasesMax = 100;
+
 function plainValueOf(document: Document, file: string, placeAt: (offset: number) => Place): unknown {
   try {
-    return document.toJS({ maxAliasCount: 0 });
+    return document.toJS({ maxAliasCount: aliasesMax });
   } catch {
     let offset = 0;
     visit(document, {
@@ -92,7 +94,7 @@ function plainValueOf(document: Document, file: string, placeAt: (offset: number
     });
     throw broken(
       file,
-      "YAML aliases are not supported",
+      `a YAML alias has no anchor, or an anchor is used ${aliasesMax} times or more`,
       "Write the value itself. The section defaults can avoid repetition.",
       placeAt(offset),
     );

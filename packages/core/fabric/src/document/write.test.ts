@@ -115,7 +115,7 @@ const host: Complete<Device> = {
   interfaces: [{ segment: "web", address: "10.1.10.2/24", mac: "52:54:00:00:00:0b", network: "Storage", mtu: 9000 }],
   routes: [{ prefix: "0.0.0.0/0", via: "10.1.10.9", metric: 10 }],
   discards: [{ prefix: "10.9.0.0/16", vrf: "red" }],
-  vtep: { address: "10.255.0.1", irb: "symmetric", vlans: [10] },
+  vtep: { address: "10.255.0.1", irb: "symmetric", vlans: [10], islands: [{ name: "pod", vlans: [10] }] },
   migration: { segment: "web", address: "10.1.10.3" },
   networks: [0, 10, 4095].map((vlan) => ({
     name: `prod-${vlan}`,

@@ -155,7 +155,14 @@ function documentDevice(device: Device): PlainMap {
     ),
     routes: device.routes?.map(({ prefix, via, metric }) => defined({ prefix, via, metric })),
     discards: device.discards?.map(({ prefix, vrf }) => defined({ prefix, vrf })),
-    vtep: vtep && defined({ address: vtep.address, irb: vtep.irb, vlans: vtep.vlans && contracted(vtep.vlans) }),
+    vtep:
+      vtep &&
+      defined({
+        address: vtep.address,
+        irb: vtep.irb,
+        vlans: vtep.vlans && contracted(vtep.vlans),
+        islands: vtep.islands?.map((island) => ({ ...island, vlans: contracted(island.vlans) })),
+      }),
     migration: migration && { segment: migration.segment, address: migration.address },
     networks: device.networks?.map(documentNetwork),
     announces,

@@ -15,6 +15,7 @@ import { withAssumedLinks } from "./assumed-links.ts";
 import { batchOrder } from "./batch-order.ts";
 import { cableLoops } from "./cable-loop.ts";
 import { chattyPeers } from "./traffic/chatty-peers.ts";
+import { clusterSettings } from "./cluster-settings.ts";
 import { clusterVlans } from "./cluster-vlans.ts";
 import { duplicates } from "./duplicate.ts";
 import { fhrpElection } from "./gateways/fhrp-election.ts";
@@ -55,6 +56,7 @@ type MoveRule = (index: FabricIndex, situation: MoveSituation) => readonly Findi
 const stateRules: readonly StateRule[] = [
   vlanPathState,
   portGroupState,
+  clusterSettings,
   clusterVlans,
   (index) => tromboneState(trafficIndex(index)),
   (index) => measuredTrombones(trafficIndex(index)),

@@ -156,7 +156,9 @@ function betweenSwitches(
     // Switches that are joined by routed links are meant to be apart.
     const isGap =
       reach.kind === "missing" &&
-      reach.gaps.every((gap) => gap.kind === "device" || known.port(gap.port)?.isRouted !== true);
+      reach.gaps.every((gap) =>
+        gap.kind === "device" ? gap.isInTunnel !== true : known.port(gap.port)?.isRouted !== true,
+      );
     return isGap ? [{ gaps: reach.gaps, devices }] : [];
   });
   return [...grouped(found, ({ gaps }) => gapsKey(gaps)).values()].flatMap((same) => {

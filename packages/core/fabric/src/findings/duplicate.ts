@@ -2,7 +2,7 @@
  * Rule duplicate: an address is used twice, or a link joins two segments with the same VLAN number. IP addresses are
  * compared within a VRF, MAC addresses within a segment.
  */
-import { remembered } from "@trunkline/model";
+import { grouped, remembered } from "@trunkline/model";
 import { parseInterfaceAddress, prefixKey, prefixOf } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { virtualMac } from "../gateway/virtual-mac.ts";
@@ -11,9 +11,16 @@ import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
 
 export function duplicates(index: FabricIndex): readonly Finding[] {
-  return [...addresses(index), ...memberAddresses(index), ...macs(index), ...numbers(index)];
+  return [
+    ...addresses(index),
+    ...memberAddresses(index),
+    ...adapterAddresses(index),
+    ...macs(index),
+    ...numbers(index),
+  ];
 }
 
 type Users = ReadonlyMap<string, { readonly text: string; readonly users: Set<string> }>;
@@ -77,6 +84,41 @@ function memberAddresses(index: FabricIndex): readonly Finding[] {
       for (const { device, address } of members)
         if (address !== undefined) note(table, `${segment} ${address}`, address, device);
   return duplicateFindings(table, "IP address", "give one of the routers another address");
+}
+
+/** Clusters may reuse the addresses of their hosts in VLANs that are not connected. */
+function adapterAddresses(index: FabricIndex): readonly Finding[] {
+  const { devices, clusters, endpoints, gateways } = ordered(index);
+  const ofDevices = devices.flatMap(({ name, kind, interfaces = [], migration }) =>
+    [...interfaces, ...(migration === undefined ? [] : [migration])].map(({ segment, address }) => ({
+      name,
+      device: name,
+      segment,
+      address: address.split("/")[0] ?? "",
+      isAdapter: kind === "host",
+    })),
+  );
+  const users = grouped(ofDevices, ({ address }) => address);
+  for (const { name, device, nics } of endpoints)
+    for (const { segment, addresses: own } of nics)
+      for (const address of own)
+        users.get(address.split("/")[0] ?? "")?.push({ name, device, segment, address, isAdapter: false });
+  for (const { name, segment, address, members } of gateways)
+    for (const { device } of members)
+      users.get(address)?.push({ name: `${gatewayPrefix}${name}`, device, segment, address, isAdapter: false });
+  const table = new Map<string, { text: string; users: Set<string> }>();
+  for (const { name: host, segment, address } of ofDevices.filter(({ isAdapter }) => isAdapter)) {
+    // Hosts that route may share the address of their gateway.
+    if (index.gatewaysIn(segment).some(({ members }) => members.some(({ device }) => device === host))) continue;
+    const meets = (device: string): boolean =>
+      device === host ||
+      clusters.some(({ hosts }) => hosts.includes(host) && hosts.includes(device)) ||
+      areJoined(index, segment, host, device);
+    for (const other of users.get(address) ?? [])
+      if (other.name !== host && other.segment === segment && meets(other.device))
+        for (const name of [host, other.name]) note(table, `${segment} ${address}`, address, name);
+  }
+  return duplicateFindings(table, "IP address", "give one of them another address");
 }
 
 function macs(index: FabricIndex): readonly Finding[] {

@@ -8,16 +8,21 @@ import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 import { objectionText } from "./repair/objection.ts";
 import { isPeerLinkEnd } from "./repair/peer-links.ts";
+import { isTunnelGap } from "../layer-two/passage.ts";
 
 export function reachBetween(index: FabricIndex, segment: string, from: string, to: string): SegmentReach {
   return cachedReach(index, domainOfSegment(index, segment), from, to);
 }
 
+export const tunnelAdvice = "give the VLAN the same VNI, and matching route targets or flood lists, on all its leaves";
+
 /** Offers a fix only if all ports on the path are known. Otherwise the fix could be incomplete or unnecessary. */
 export function repairOfReach({
+  gaps,
   unread,
   repair,
 }: Extract<SegmentReach, { readonly kind: "missing" }>): Pick<Finding, "fix" | "advice"> {
+  if (gaps.some(isTunnelGap)) return { advice: tunnelAdvice };
   if (unread.length === 0) return { fix: repair };
   return { advice: objectionText(unread.map((end) => ({ at: endName(end), why: "its VLANs are unknown" }))) };
 }
@@ -27,6 +32,12 @@ export function gapSubject(gap: Gap): string {
 }
 
 export function gapText(index: FabricIndex, gap: Gap): string {
+  if (gap.kind === "device" && gap.isInTunnel === true) {
+    const vni = index.segmentsOfVlan(gap.vlan, gap.device)[0]?.vni;
+    return vni === undefined
+      ? `${gap.device} maps VLAN ${gap.vlan} to no VNI`
+      : `${gap.device} does not exchange VLAN ${gap.vlan} with the other leaves of VNI ${vni}`;
+  }
   if (gap.kind === "device") return `VLAN ${gap.vlan} is not in the VLAN database of ${gap.device}`;
   const far = index.linksOf(gap.port.device).find(({ near }) => near.port === gap.port.port)?.far;
   const opposite = far === undefined ? undefined : index.port(far)?.vlans;

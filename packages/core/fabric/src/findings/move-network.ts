@@ -12,19 +12,9 @@ import { isProvenBreak } from "./traffic/broken-flows.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
 import type { MoveSituation } from "./situation.ts";
-import { grouped } from "@trunkline/model";
-import { formatPrefix } from "../address/format.ts";
-import { parsePrefix } from "../address/ip.ts";
-import { hostAdapters } from "../connection/host-adapters.ts";
-import type { HostAdapter } from "../connection/host-adapters.ts";
 
 export function moveNetworkState(index: FabricIndex): readonly Finding[] {
-  return [
-    ...withoutMigrationInterface(index),
-    ...unequalAdapters(index),
-    ...notDedicated(index),
-    ...sharedUplinks(index),
-  ];
+  return [...withoutMigrationInterface(index), ...notDedicated(index), ...sharedUplinks(index)];
 }
 
 function withoutMigrationInterface(index: FabricIndex): readonly Finding[] {
@@ -41,41 +31,6 @@ function withoutMigrationInterface(index: FabricIndex): readonly Finding[] {
         evidence: [`${hosts.length - lacking.length} hosts of the cluster have an address in it`],
         advice: "give each host of the cluster an address in the migration network",
       } satisfies Finding,
-    ];
-  });
-}
-
-function unequalAdapters(index: FabricIndex): readonly Finding[] {
-  return ordered(index).clusters.flatMap(({ name, hosts }) => {
-    const adapters = hostAdapters(index, hosts.toSorted()).filter(({ isMigration }) => isMigration);
-    const compare = (what: string, valueOf: (adapter: HostAdapter) => unknown, effect: string): readonly Finding[] => {
-      const groups = [...grouped(adapters, valueOf)]
-        .filter(([value]) => value !== undefined)
-        .sort(([, a], [, b]) => a.length - b.length);
-      if (groups.length < 2) return [];
-      const texts = groups.map(([value, own]) => `${String(value)} on ${listText(own.map(({ host }) => host))}`);
-      return [
-        {
-          rule: "move-network",
-          severity: "warn",
-          certainty: "yes",
-          subjects: [...groups.flatMap(([, own]) => own.map(({ host }) => host)), name],
-          message: `the migration adapter has the ${what} ${texts.join(", but ")}: ${effect}`,
-          evidence: texts,
-          advice: `give the migration adapters of ${name} the same ${what}`,
-        },
-      ];
-    };
-    const subnetOf = ({ address }: HostAdapter): string | undefined => {
-      const prefix = parsePrefix(address);
-      return prefix === undefined || prefix.length >= 32 ? undefined : formatPrefix(prefix);
-    };
-    const isBridged = adapters.every(
-      ({ segment }) => segment === adapters[0]?.segment && index.gatewaysIn(segment).length === 0,
-    );
-    return [
-      ...compare("MTU", ({ mtu }) => mtu, "migrations between these hosts can fail"),
-      ...(isBridged ? compare("subnet", subnetOf, "no known router connects them") : []),
     ];
   });
 }

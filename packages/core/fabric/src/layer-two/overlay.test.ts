@@ -36,6 +36,24 @@ const crossingsIn = (spec: FabricSpec, from: string, to: string): readonly strin
 };
 
 describe("VXLAN overlay", () => {
+  it("connects the VTEPs of an island only with each other, and names the leaf as the gap", () => {
+    const islands = [{ name: "pod", vlans: [10] }];
+    const devices = {
+      ...leafSpine.devices,
+      l1: { vtep: { address: "10.0.0.1", islands } },
+      l2: { vtep: { address: "10.0.0.2", islands } },
+    };
+    const ports = Object.fromEntries(
+      Object.entries(leafSpine.ports).map(([name, port]) => [name, { ...port, isRouted: true as const }]),
+    );
+    const index = indexFabric(buildFabric({ ...leafSpine, devices, ports }));
+    expect(segmentReach(index, "web", "h1", "h2").kind).toBe("reached");
+    expect(segmentReach(index, "web", "h1", "h3")).toMatchObject({
+      gaps: [{ device: "l1", isInTunnel: true }],
+      repair: [],
+    });
+  });
+
   it("connects the VTEPs of a segment over all equal paths of the underlay", () => {
     expect(crossingsIn(leafSpine, "h1", "h2")).toEqual([
       "h1/up0--l1/h1 10 1",

@@ -15,6 +15,7 @@ import type { Bridge } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
 import { disjointSets } from "./cycles.ts";
 import { lacksVlan } from "./passage.ts";
+import type { Gap } from "./passage.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 
 export interface Overlay {
@@ -27,6 +28,14 @@ export interface OverlayMember {
   readonly devices: readonly string[];
 }
 
+export interface TunnelEnd extends OverlayMember {
+  /** The overlay in which the VTEP has the VLAN. Undefined if it does not extend the VLAN. */
+  readonly overlay: string | undefined;
+  /** The overlay of the VTEPs that are in no island, and the gaps that keep this VTEP out of it. */
+  readonly mainOverlay: string;
+  readonly gaps: readonly Gap[];
+}
+
 export interface OverlayTable {
   readonly overlays: readonly Overlay[];
   readonly membershipsOf: (bridge: Bridge) => readonly { readonly overlay: Overlay; readonly member: OverlayMember }[];
@@ -36,7 +45,7 @@ export interface OverlayTable {
 export const vxlanOverheadBytes = { ipv4: 20 + 8 + 8 + 14, ipv6: 40 + 8 + 8 + 14 } as const;
 
 const tables = memoTable<OverlayTable>("overlays");
-const candidates = memoTable<readonly OverlayMember[]>("possible members of overlays");
+const candidates = memoTable<readonly TunnelEnd[]>("possible members of overlays");
 const allVteps = memoTable<readonly OverlayMember[]>("VTEPs");
 const paths = memoTable<UnderlayPath | undefined>("ways of the underlay");
 const parts = memoTable<(device: string) => string>("parts of the underlay");
@@ -53,19 +62,31 @@ export function overlayTable(index: FabricIndex, domain: VlanDomain): OverlayTab
   });
 }
 
-/** Returns the VTEPs in all places where the segment exists, even if their VLAN settings are missing. */
-export function possibleMembers(index: FabricIndex, domain: VlanDomain): readonly OverlayMember[] {
-  if (!hasVni(index, domain)) return [];
-  return index.remember(candidates, domain, () => {
-    const inOrder = index.remember(allVteps, "", () => vtepsOf(index));
-    return inOrder.flatMap(({ bridge, devices }) => {
-      const devicesWithVlan = devices.filter((device) => {
-        const vlan = domain.vlanAt(device);
-        return vlan !== undefined && index.device(device)?.vtep?.vlans?.includes(vlan) !== false;
-      });
-      return devicesWithVlan.length === 0 ? [] : [{ bridge, devices: devicesWithVlan }];
-    });
-  });
+/**
+ * Returns the VTEPs in all places where the segment exists, even if their VLAN settings are missing. Packets to a shared
+ * address arrive at either device, so all devices of a VTEP must extend the VLAN.
+ */
+export function possibleMembers(index: FabricIndex, domain: VlanDomain): readonly TunnelEnd[] {
+  const inOrder = index.remember(allVteps, "", () => vtepsOf(index));
+  if (inOrder.length === 0) return [];
+  const islandOf = (device: string): string | undefined => {
+    const [{ vlans, islands } = {}, vlan = 0] = [index.device(device)?.vtep, domain.vlanAt(device)];
+    if (!hasVni(index, domain) || vlans?.includes(vlan) === false) return undefined;
+    return islands?.find((island) => island.vlans.includes(vlan))?.name ?? "";
+  };
+  return index.remember(candidates, domain, () =>
+    inOrder.flatMap(({ bridge, devices: all }): readonly TunnelEnd[] => {
+      const devices = all.filter((device) => domain.vlanAt(device) !== undefined);
+      if (devices[0] === undefined) return [];
+      const [mainOverlay, islands] = [underlayPartOf(index, devices[0]), devices.map(islandOf)];
+      const isExtended = islands.every((island) => island !== undefined && island === islands[0]);
+      const gaps = devices
+        .filter((_, at) => islands[at] !== "")
+        .map((device): Gap => ({ kind: "device", device, vlan: domain.vlanAt(device) ?? 0, isInTunnel: true }));
+      const overlay = gaps.length === 0 ? mainOverlay : `${mainOverlay}, island ${islands[0]}`;
+      return [{ bridge, devices, mainOverlay, gaps, overlay: isExtended ? overlay : undefined }];
+    }),
+  );
 }
 
 function vtepsOf(index: FabricIndex): readonly OverlayMember[] {
@@ -129,11 +150,9 @@ const hasVni = (index: FabricIndex, { segment }: VlanDomain): boolean =>
 
 function overlaysOf(index: FabricIndex, domain: VlanDomain): readonly Overlay[] {
   const byPart = new Map<string, OverlayMember[]>();
-  for (const { bridge, devices } of possibleMembers(index, domain)) {
+  for (const { bridge, devices, overlay } of possibleMembers(index, domain)) {
     const having = devices.filter((device) => !lacksVlan(index, domain, device));
-    const [first] = having;
-    if (first === undefined) continue;
-    append(byPart, underlayPartOf(index, first), { bridge, devices: having });
+    if (overlay !== undefined && having.length > 0) append(byPart, overlay, { bridge, devices: having });
   }
   return [...byPart]
     .filter(([, members]) => members.length > 1)

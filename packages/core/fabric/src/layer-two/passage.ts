@@ -20,7 +20,10 @@ import { domainAt } from "./vlan-domain.ts";
 export type Gap =
   | { readonly kind: "port"; readonly port: FabricEnd; readonly vlan: number }
   | { readonly kind: "native"; readonly port: FabricEnd; readonly vlan: number }
-  | { readonly kind: "device"; readonly device: string; readonly vlan: number };
+  /** The VLAN is missing in the device's VLAN database, or with `isInTunnel` at its VXLAN tunnel endpoint. */
+  | { readonly kind: "device"; readonly device: string; readonly vlan: number; readonly isInTunnel?: true };
+
+export const isTunnelGap = (gap: Gap): boolean => gap.kind === "device" && gap.isInTunnel === true;
 
 export interface Passage {
   /**

@@ -12,7 +12,8 @@ import { bundlePassage, isJoinedByOverlay } from "./bundle-passage.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
 import { isIdleStandby } from "./host-networks.ts";
 import { mayBeCutOff } from "./layer.ts";
-import { possibleMembers, underlayPartOf } from "./overlay.ts";
+import { possibleMembers } from "./overlay.ts";
+import type { TunnelEnd } from "./overlay.ts";
 import type { Gap } from "./passage.ts";
 import { lacksVlan } from "./passage.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
@@ -55,7 +56,7 @@ export function databaseGaps(index: FabricIndex, place: ReachPlace, before?: Rea
 /** @param ends source and destination of the search. All other places must be forwarding bridges. */
 export function movesFrom(index: FabricIndex, place: ReachPlace, ends: readonly string[]): readonly ReachMove[] {
   const { bridge } = place;
-  if (bridge === undefined) return leavesOverlay(index, place);
+  if (bridge === undefined) return leavesOverlay(index, place, ends);
   return [
     ...overBundles(index, place, bridge, ends),
     ...withinBridge(index, place, bridge, ends),
@@ -111,17 +112,17 @@ function withinBridge(
     if (member.bridge === bridge) sets.set(member.devices.join("\n"), member.devices);
   for (const device of ends) if (bridge.devices.includes(device)) sets.set(device, [device]);
   sets.delete(place.devices.join("\n"));
-  const vteps = possibleMembers(index, place.domain).flatMap((member) =>
-    member.bridge === bridge ? member.devices : [],
-  );
+  const vteps = possibleMembers(index, place.domain).filter((member) => member.bridge === bridge);
   const usesOverlay =
     vteps.length === bridge.devices.length &&
     isJoinedByOverlay(index, bridge) &&
-    new Set(vteps.map((device) => underlayPartOf(index, device))).size === 1;
+    vteps.every(({ overlay }) => overlay !== undefined && overlay === vteps[0]?.overlay);
   return [...sets.values()].flatMap((devices) => {
     const to = placeAt(place.domain, bridge, devices);
     if (usesOverlay) return [{ ...freeMove(to), gaps: databaseGaps(index, to, place) }];
     const peerLinks = new Set([...place.devices, ...devices].flatMap((one) => bridgeTable(index).peerLinksOf(one)));
+    if (isJoinedByOverlay(index, bridge) && new Set(vteps.map(({ mainOverlay }) => mainOverlay)).size === 1)
+      return [{ ...freeMove(to), gaps: [...vteps.flatMap(({ gaps }) => gaps), ...databaseGaps(index, to, place)] }];
     return [...peerLinks].flatMap((view): readonly ReachMove[] => {
       const found = bundlePassage(index, place.domain, view);
       if (found === undefined) return [];
@@ -143,21 +144,25 @@ function exitSets(index: FabricIndex, bridge: Bridge): ReadonlyMap<string, reado
 function entersOverlay(index: FabricIndex, { domain, bridge, devices }: ReachPlace): readonly ReachMove[] {
   return possibleMembers(index, domain)
     .filter((member) => member.bridge === bridge && isSame(member.devices, devices))
-    .map((member) => freeMove(overlayPlace(index, domain, member.devices)));
+    .flatMap((member) => intoOverlays(domain, member));
 }
 
-function leavesOverlay(index: FabricIndex, place: ReachPlace): readonly ReachMove[] {
-  return possibleMembers(index, place.domain)
-    .filter((member) => overlayPlace(index, place.domain, member.devices).key === place.key)
-    .map((member) => {
-      const to = placeAt(place.domain, member.bridge, member.devices);
-      return { ...freeMove(to), gaps: databaseGaps(index, to) };
-    });
+function leavesOverlay(index: FabricIndex, place: ReachPlace, ends: readonly string[]): readonly ReachMove[] {
+  return possibleMembers(index, place.domain).flatMap((member) => {
+    const back = intoOverlays(place.domain, member).find(({ to }) => to.key === place.key);
+    if (back === undefined || !isPassable(member.bridge, ends)) return [];
+    const to = placeAt(place.domain, member.bridge, member.devices);
+    return [{ ...freeMove(to), gaps: [...back.gaps, ...databaseGaps(index, to)] }];
+  });
 }
 
-function overlayPlace(index: FabricIndex, domain: VlanDomain, devices: readonly string[]): ReachPlace {
-  const key = JSON.stringify(["overlay", domain.key, underlayPartOf(index, devices[0] ?? "")]);
-  return { key, domain, bridge: undefined, devices: [] };
+function intoOverlays(domain: VlanDomain, { overlay, mainOverlay, gaps }: TunnelEnd): readonly ReachMove[] {
+  const into = (name: string): ReachMove =>
+    freeMove({ key: `overlay\n${domain.key}\n${name}`, domain, bridge: undefined, devices: [] });
+  return [
+    ...(overlay === undefined ? [] : [into(overlay)]),
+    ...(gaps.length === 0 ? [] : [{ ...into(mainOverlay), gaps }]),
+  ];
 }
 
 const freeMove = (to: ReachPlace): ReachMove => ({ to, links: [], gaps: [], unread: [], assumed: [], doubts: [] });

@@ -24,6 +24,7 @@ import { forwardingTrees } from "./forwarding-trees.ts";
 import { heapOf } from "./heap.ts";
 import { hiddenLink } from "./hidden-links.ts";
 import { knownPath } from "./known-path.ts";
+import { isTunnelGap } from "./passage.ts";
 import type { Gap } from "./passage.ts";
 import { databaseGaps, movesFrom, placeAt } from "./reach-map.ts";
 import type { ReachMove, ReachPlace } from "./reach-map.ts";
@@ -41,6 +42,7 @@ export type SegmentReach =
       /** Missing settings. Correcting all of them connects the segment if the unknown ports carry it. */
       readonly gaps: readonly Gap[];
       readonly unread: readonly FabricEnd[];
+      /** Empty if a tunnel has a gap, because a fabric does not describe its control plane. */
       readonly repair: readonly ConfigChange[];
     }
   | {
@@ -62,8 +64,11 @@ export interface ReachOptions {
   readonly firstLink?: string;
 }
 
-/** Integer costs avoid rounding errors. A gap costs more than any number of unknown ports. */
-const costs = { gap: 1_000_000, unread: 1 } as const;
+/**
+ * Integer costs avoid rounding errors. A gap costs more than any number of unknown ports. Routed ports are not meant to
+ * carry VLANs, and islands are often joined by trunks on purpose, so both cost more than the gaps of a link group.
+ */
+const costs = { routedPort: 20_000_000, island: 5_000_000, gap: 1_000_000, unread: 1 } as const;
 
 /** `path` lists devices, including both members of an MLAG domain if a frame may be on either. */
 export function segmentReach(
@@ -164,7 +169,8 @@ function cheapestReach(
     const gaps = move?.gaps ?? databaseGaps(index, place);
     if (settled.has(place.key) || !gaps.every((gap) => isAllowed(gap, options))) return;
     const uncertainty = (move?.unread.length ?? 0) + (move?.doubts.length ?? 0);
-    const cost = (previous?.cost ?? 0) + gaps.length * costs.gap + uncertainty * costs.unread;
+    const cost =
+      (previous?.cost ?? 0) + gaps.reduce((sum, gap) => sum + costOf(index, gap), 0) + uncertainty * costs.unread;
     const length = (previous?.length ?? 0) + 1;
     open.push({
       place,
@@ -194,6 +200,12 @@ function cheapestReach(
   };
 }
 
+function costOf(index: FabricIndex, gap: Gap): number {
+  if (gap.kind !== "device") return index.port(gap.port)?.isRouted === true ? costs.routedPort : costs.gap;
+  const islands = gap.isInTunnel === true ? index.device(gap.device)?.vtep?.islands : undefined;
+  return islands?.some(({ vlans }) => vlans.includes(gap.vlan)) === true ? costs.island : costs.gap;
+}
+
 function closedText(index: FabricIndex, domain: VlanDomain): string {
   const { blocked } = forwardingTrees(index, domain);
   const ports = bridgeTable(index).bundles.flatMap((view): readonly string[] => {
@@ -205,6 +217,7 @@ function closedText(index: FabricIndex, domain: VlanDomain): string {
 }
 
 function isAllowed(gap: Gap, { mayChange, mayDefine }: ReachOptions): boolean {
+  if (isTunnelGap(gap)) return mayChange === undefined && mayDefine === undefined;
   return gap.kind === "device" ? mayDefine?.(gap.device) !== false : mayChange?.(gap.port) !== false;
 }
 
@@ -223,7 +236,7 @@ function conclusion(index: FabricIndex, domain: VlanDomain, last: Stage): Segmen
   const gaps = [...new Map(stages.flatMap((stage) => stage.gaps).map((gap) => [JSON.stringify(gap), gap])).values()];
   const unread = stages.flatMap(({ move }) => move?.unread ?? []);
   if (gaps.length > 0) {
-    const repair = gaps.map((gap) => changeFor(index, domain, gap));
+    const repair = gaps.some(isTunnelGap) ? [] : gaps.map((gap) => changeFor(index, domain, gap));
     return { kind: "missing", path, gaps, unread, repair };
   }
   const uncertainties = stages.flatMap(({ move }) => move?.doubts ?? []);

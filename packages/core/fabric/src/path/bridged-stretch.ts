@@ -47,7 +47,7 @@ function reachText(reach: SegmentReach, segment: string, from: string, to: strin
     case "missing": {
       const gaps = reach.gaps.map((gap) =>
         gap.kind === "device"
-          ? `VLAN ${gap.vlan} is not defined on ${gap.device}`
+          ? `VLAN ${gap.vlan} is not ${gap.isInTunnel === true ? "extended over VXLAN" : "defined"} on ${gap.device}`
           : `VLAN ${gap.vlan} is missing on ${endName(gap.port)}`,
       );
       return `${what}: ${gaps.join(", ")}`;

@@ -17,6 +17,8 @@ export function checkDevices(scope: Scope): void {
     refer(scope, [...path, "site"], device.site, scope.sites, "site");
     resolved(scope, [...path, "vlans"], device.vlans ?? [], device);
     resolved(scope, [...path, "vtep", "vlans"], device.vtep?.vlans ?? [], device);
+    for (const [place, { vlans }] of (device.vtep?.islands ?? []).entries())
+      resolved(scope, [...path, "vtep", "islands", place, "vlans"], vlans, device);
     unique(
       scope,
       "port",

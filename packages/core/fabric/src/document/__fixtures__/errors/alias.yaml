@@ -5,4 +5,4 @@ devices:
       - { name: p1, trunk: all }
   - name: sw2
     kind: switch
-    ports: *ports
+    ports: *prots
