@@ -16,5 +16,13 @@ export { importNetbox } from "./netbox/import-netbox.ts";
 export { importNetlab } from "./netlab/import-netlab.ts";
 export { readImportInput } from "./read-input.ts";
 export { prefixedAddress } from "./config/switch-config.ts";
-export type { InterfaceConfig, PortGuard, SwitchConfig } from "./config/switch-config.ts";
+export type {
+  GatewayConfig,
+  InterfaceConfig,
+  PortGuard,
+  StatedKey,
+  StatedSettings,
+  SwitchConfig,
+  UnreadLine,
+} from "./config/switch-config.ts";
 export type { Teaming } from "./rvtools/host-settings.ts";

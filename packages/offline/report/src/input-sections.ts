@@ -9,8 +9,9 @@ import { capitalised, counted, empty, nameList, omitted, placeList, section, sho
 
 const neverChecked = [
   "The running state: faulty cables, ports that a switch has closed, and changes since the files were saved.",
-  "Firewall rules, access lists for other traffic than that of gateways, 802.1X, IP source guard and storm control.",
+  "Firewall rules, access lists of routed interfaces, and storm control.",
   "Routes that routers learn, multicast, and IPv6 gateways in configurations.",
+  "Below VXLAN: the routes to the tunnel endpoints, BGP next hops, passwords and route reflection, and the BGP sessions of Cumulus. Routing between VNIs.",
   "NSX, ACI, Network I/O Control, and the order of the uplinks of a standard switch.",
   "Whether CPUs, datastores and licences allow a migration.",
 ];
@@ -49,6 +50,7 @@ const kindNames: Readonly<Record<Exclude<InputFile["kind"], "unused">, string>> 
   configuration: "Switch configurations",
   neighbours: "Neighbour tables",
   "mac-table": "MAC address tables",
+  "vlan-table": "VLAN tables",
   cables: "Cable lists",
   sites: "Site lists",
   rvtools: "RVTools",

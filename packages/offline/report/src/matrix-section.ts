@@ -50,7 +50,7 @@ export function matrixSection(report: FabricReport): Markup {
         : [
             legend([
               ["ok", "defined"],
-              ["undefined", "used by a port or SVI, but not defined"],
+              ["undefined", "used by a port or SVI, but not defined; with a number: does not cross VXLAN"],
               ["absent", "not defined"],
               ["unknown", "unknown"],
             ]),

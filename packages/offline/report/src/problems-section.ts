@@ -26,6 +26,8 @@ const titles: Readonly<Partial<Record<Problem["rule"], string>>> = {
   "stateful-asymmetry": "A firewall sees only one direction",
   "interconnect-loss": "If the sites lose each other",
   "move-network": "The migration network needs attention",
+  vxlan: "A VLAN does not cross VXLAN",
+  "pair-settings": "The switches of a pair differ",
   teaming: "Teaming does not fit the switch ports",
   "port-guard": "A guard stops traffic",
   channel: "A port-channel cannot form",

@@ -2,18 +2,9 @@
 import { reportPage, verdictOf } from "@trunkline/report";
 import type { FabricReport } from "@trunkline/report";
 import { expect, test } from "vitest";
-import { add, replace, siteReport, trunk } from "./small-site.fixture.ts";
+import { add, all, replace, serious, siteReport, texts, trunk } from "./small-site.fixture.ts";
 import type { Edit } from "./small-site.fixture.ts";
 
-const serious = ({ problems }: FabricReport) =>
-  problems.filter(({ severity, rule }) => severity !== "info" && rule !== "single-point");
-const texts = (report: FabricReport) =>
-  serious(report).map(({ certainty, severity, message }) => `${certainty === "yes" ? severity : "maybe"}: ${message}`);
-const all =
-  (...edits: readonly Edit[]): Edit =>
-  (files) => {
-    for (const edit of edits) edit(files);
-  };
 const hostPorts = (settings: string): Edit => add("a2", `interface range Te1/0/1-2; ${settings}`);
 const uplink = (settings: string): Edit => add("a2", `interface Port-channel1; ${settings}`);
 const without = (vlans: string): string => `switchport trunk allowed vlan remove ${vlans}`;
@@ -133,14 +124,21 @@ const faults: readonly (readonly [fault: Edit, twin: Edit, problem: RegExp])[] =
   [
     replace("n2", "vpc 2", "vpc 3"),
     all(replace("n1", "vpc 2", "vpc 3"), replace("n2", "vpc 2", "vpc 3")),
-    /^warn: .*numbers do not match/,
+    /^warn: .*vPC or MLAG number 2 .* but 3/,
   ],
-  [replace("n2", "hsrp 10", "hsrp 11"), all(), /^warn: .*HSRP group 11/],
+  [replace("n2", "hsrp 10", "hsrp 11"), all(), /^warn: .*HSRP 10 on n1, but HSRP 11 on n2/],
   [secondary("10.9.10.1"), secondary("10.1.10.1"), /^warn: .*gateway address 10.9.10.1/],
   [
     all(noSecondRouter, add("n1", "interface Vlan10; shutdown")),
-    add("n1", "interface Vlan10; shutdown"),
+    add("n1", "interface Vlan40; ip address 10.0.40.1/24; shutdown"),
     /^warn: Vlan10 on n1 is shut down/,
+  ],
+  [add("n1", "interface Vlan10; shutdown"), all(), /^maybe: .*SVI state missing or down on n1/],
+  [replace("vSC_VMK.csv", "10.0.20.12", "10.0.20.11"), all(), /^block: IP address 10.0.20.11 is used by e1 and e2/],
+  [
+    add("vSC_VMK.csv", "e1,web,vmk3,10.0.10.12,255.255.255.0,1500"),
+    add("vSC_VMK.csv", "e1,web,vmk3,10.0.10.77,255.255.255.0,1500"),
+    /^block: .* used by e1 and vm2/,
   ],
   [filter, all(filter, add("a2", "vlan access-map M 20; action forward")), /^block: .*no entry that forwards/],
   [otv(1500), otv(1542), /^warn: the OTV join interface/],

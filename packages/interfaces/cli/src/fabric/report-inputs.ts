@@ -4,7 +4,7 @@ import { emptyFabric, endName, mergeFabrics, parseFabricDocument } from "@trunkl
 import type { Fabric, ImportResult } from "@trunkline/fabric";
 import { importConfigs, importRvtools, isRvtoolsFile, openTrunksCsv } from "@trunkline/importers";
 import type { ConfigImport, SavedFile } from "@trunkline/importers";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, decodeText } from "@trunkline/model";
 import type { InputFile, ReportSources } from "@trunkline/report";
 import { readSavedFiles } from "./config-files.ts";
 import { recordingsIn, withRecordings } from "./report-recordings.ts";
@@ -102,7 +102,8 @@ const mayBeSheet = ({ name, text }: SavedFile): boolean =>
 /** A JSON device usually begins with its name, but tools such as `jq -S` sort the keys. */
 const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
   /\.(?:ya?ml|json)$/i.test(name) &&
-  (/^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text) ||
+  !/^- set:/m.test(text) &&
+  (/^[\uFEFF \u00A0]*["']?(?:devices|segments)["']?[ \u00A0]*:|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text) ||
     (/"devices"\s*:\s*\[\s*\{/.test(text) && /"kind"\s*:\s*"(?:switch|host|router)"/.test(text)));
 
 /**
@@ -113,7 +114,7 @@ const invalidDocument = "it is not a valid fabric document; trunkline fabric sho
 
 function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undefined {
   try {
-    return parseFabricDocument(text, name);
+    return parseFabricDocument(decodeText(Buffer.from(text)), name);
   } catch (error) {
     if (isNamed || !(error instanceof TrunklineError)) throw error;
     return undefined;

@@ -1,7 +1,7 @@
 /** A healthy site as files: the vPC pair n1 and n2, the Catalysts a1 and a2 below it, and the ESXi hosts e1 and e2. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fabricReport } from "@trunkline/report";
 import type { FabricReport } from "@trunkline/report";
 import { readInputs } from "./report-inputs.ts";
@@ -9,7 +9,7 @@ import { readInputs } from "./report-inputs.ts";
 export type Edit = (files: Map<string, string>) => void;
 
 /** Writes `head; setting; setting` as an indented block. */
-const blocks = (...texts: readonly string[]): string =>
+export const blocks = (...texts: readonly string[]): string =>
   texts.map((text) => `${text.replaceAll("; ", "\n ")}\n`).join("");
 
 export const add =
@@ -25,6 +25,24 @@ export const replace =
     if (changed === undefined || changed === files.get(file)) throw new Error(`${file} has no ${String(old)}`);
     files.set(file, changed);
   };
+
+export const all =
+  (...edits: readonly Edit[]): Edit =>
+  (files) => {
+    for (const edit of edits) edit(files);
+  };
+
+export const serious = ({ problems }: FabricReport): FabricReport["problems"] =>
+  problems.filter(({ severity, rule }) => severity !== "info" && rule !== "single-point");
+
+export const texts = (report: FabricReport): readonly string[] =>
+  serious(report).map(({ certainty, severity, message }) => `${certainty === "yes" ? severity : "maybe"}: ${message}`);
+
+export const cellsOf = (
+  { clusters }: FabricReport,
+  vlan: number,
+): FabricReport["clusters"][number]["rows"][number]["cells"] =>
+  clusters[0]?.rows.find((row) => row.vlan === vlan)?.cells ?? [];
 
 export const trunk = "switchport mode trunk; switchport trunk allowed vlan 10-40";
 
@@ -81,10 +99,17 @@ export async function siteReport(...edits: readonly Edit[]): Promise<FabricRepor
       ),
     }),
   );
+  return await reportOf(files, ...edits);
+}
+
+export async function reportOf(files: Map<string, string>, ...edits: readonly Edit[]): Promise<FabricReport> {
   for (const edit of edits) edit(files);
   const folder = mkdtempSync(join(tmpdir(), "trunkline-site-"));
   try {
-    for (const [name, text] of files) writeFileSync(join(folder, name), text);
+    for (const [name, text] of files) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), text);
+    }
     const { fabric, sources } = await readInputs([folder], {});
     return fabricReport(fabric, sources);
   } finally {

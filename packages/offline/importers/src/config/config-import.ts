@@ -1,6 +1,6 @@
 /** Input and result of an import of saved switch configurations. */
 import type { Device, ImportResult, PortHint } from "@trunkline/fabric";
-import type { SwitchConfig } from "./switch-config.ts";
+import type { SwitchConfig, UnreadLine } from "./switch-config.ts";
 
 export interface SavedFile {
   /** The path as messages show it. */
@@ -24,6 +24,13 @@ export interface ConfigImport extends ImportResult {
   readonly configs: ReadonlyMap<string, SwitchConfig>;
   /** The sites come from SNMP locations, which may as well name two rooms. */
   readonly areSitesGuessed: boolean;
+  readonly tunnels: TunnelFaults;
+  /** By device name. Includes the doubts about tunnels. */
+  readonly unreadLines: ReadonlyMap<string, readonly UnreadLine[]>;
+  /** Imports all switches as they are after the commands, which are given by device name. */
+  readonly importAgain: (
+    commands: ReadonlyMap<string, readonly string[]>,
+  ) => Pick<ConfigImport, "fabric" | "tunnels" | "unreadLines">;
   /** Reads one switch alone, as it is after the commands were entered. */
   readonly readAgain: (device: string, commands: readonly string[]) => Device | undefined;
 }
@@ -54,10 +61,39 @@ export interface OpenTrunk {
 
 export interface FileUse {
   readonly name: string;
-  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "sites" | "unused";
+  readonly kind: "configuration" | "neighbours" | "mac-table" | "vlan-table" | "cables" | "sites" | "unused";
   readonly device?: string;
   /** The reason why an unused file was not read. */
   readonly why?: string;
   /** An unused file has an older version of a used one, or nothing that looks like network data. Default: data is missing. */
   readonly content?: "replaced" | "unrelated";
 }
+
+export interface TunnelFaults {
+  /** The faults that look like mistakes even if no host is known. */
+  readonly evident: readonly LeafFault[];
+  /** Returns the reasons why a leaf is outside the main island of a segment, including those that may be intended. */
+  readonly of: (leaf: string, segment: string) => readonly LeafFault[];
+}
+
+export interface LeafFault extends TunnelFault {
+  readonly segment: string;
+  /** The leaf that the fault separates, and a leaf of the main island. */
+  readonly leaf: string;
+  readonly model: string | undefined;
+  /** False if a design could want the separation. */
+  readonly isMistake: boolean;
+}
+
+export interface TunnelFault {
+  readonly kind: Conflict | "defect" | "unmapped" | "sessions";
+  /** The leaf that needs the change. */
+  readonly device: string;
+  readonly message: string;
+  /** The faulty line, then the line of a leaf where the VLAN works. */
+  readonly places: readonly FilePlace[];
+  /** Not proven yet. */
+  readonly commands: readonly string[];
+}
+
+export type Conflict = "vni" | "udp-port" | "targets" | "multicast" | "flood-list";

@@ -33,19 +33,48 @@ import { overlayOf } from "./network/vxlan.ts";
 import { readFile } from "./read-files.ts";
 import type { FileContent } from "./read-files.ts";
 import type { SwitchConfig } from "./switch-config.ts";
+import { isBackup, isVersionOf, nameByFolders, routingFiles } from "./file-names.ts";
 
 /** @throws fabric.import if no file contains a configuration, or if there are too many interfaces. */
 export function importConfigs(files: readonly SavedFile[]): ConfigImport {
-  const imported = importContents(readFiles(files));
-  const readAgain = (device: string, commands: readonly string[]): Device | undefined => {
-    const config = imported.configs.get(device);
-    const file = files.find(({ name }) => name === config?.file);
-    if (config === undefined || file === undefined) return undefined;
-    return importContents([readFile(file, withMembers(config, commands))]).fabric.devices.find(
-      ({ name }) => name === device,
+  const routing = routingFiles(files);
+  const companions = new Set(routing.values());
+  const contents = readFiles(
+    files.filter((file) => !companions.has(file)),
+    routing,
+  );
+  nameByFolders(contents.flatMap(({ configs }) => configs));
+  const imported = importContents(contents);
+  const withCommands = (content: FileContent, commands: ReadonlyMap<string, readonly string[]>): FileContent => {
+    const file = content.configs.some(({ name }) => commands.has(name))
+      ? files.find(({ name }) => name === content.name)
+      : undefined;
+    if (file === undefined) return content;
+    const changed = readFile(
+      file,
+      routing.get(file.name),
+      content.configs.map((config) => withMembers(config, commands.get(config.name) ?? [])),
     );
+    for (const [at, config] of changed.configs.entries()) config.name = content.configs[at]?.name ?? config.name;
+    return changed;
   };
-  return { ...imported, readAgain };
+  const readAgain = (device: string, commands: readonly string[]): Device | undefined => {
+    const own = contents.filter(
+      ({ name }, at) => name === imported.configs.get(device)?.file || imported.files[at]?.device === device,
+    );
+    return importContents(
+      own.map((content) => withCommands(content, new Map([[device, commands]]))),
+    ).fabric.devices.find(({ name }) => name === device);
+  };
+  return {
+    ...imported,
+    files: imported.files.flatMap((use) => [
+      use,
+      ...[routing.get(use.name) ?? []].flat().map(({ name }) => ({ ...use, name })),
+    ]),
+    readAgain,
+    importAgain: (commands) => importContents(contents.map((content) => withCommands(content, commands))),
+  };
 }
 
 /** IOS and NX-OS copy a setting of a port-channel into the configuration of its members. */
@@ -62,11 +91,17 @@ function withMembers({ interfaces }: SwitchConfig, commands: readonly string[]):
     });
 }
 
-function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "readAgain"> {
+function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "readAgain" | "importAgain"> {
   const notes = noteList();
   const switches = switchesOf(contents, notes);
   const names = switchNames(switches);
   const facts = savedFacts(contents, names, notes);
+  for (const { name, config } of switches)
+    if (config.usesVtp === true && !config.showsAllVlans)
+      notes.add(
+        `${config.file}:${config.line}`,
+        `${name} may get its VLANs by VTP, so it is unknown which VLANs it defines`,
+      );
   const cabling = new Cabling(switches, names, notes);
   cabling.addStated(facts.neighbours);
   cabling.addDescribedPorts();
@@ -75,7 +110,7 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
   const peers = peersOf(switches, cabling, notes);
   for (const [one, peer] of peers) cabling.connectInOrder(peerLinkOf(one), peerLinkOf(peer), "peer-link", false);
   const sites = sitesOf(switches, facts.sites, peers, cabling, notes);
-  const { segments, attachments, unplaced } = segmentTable(switches, peers, sites, cabling, notes);
+  const { segments, attachments, unplaced } = segmentTable(switches, peers, sites, cabling);
   const gateways = gatewaysOf(attachments);
 
   const vlans = new Map(segments.map(({ name, vlan }) => [name, vlan]));
@@ -91,7 +126,7 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
     lags: lagNames(switches, peers),
     listOf: sharedVlanLists(),
     notes,
-    overlay: overlayOf(switches, segments, cabling),
+    overlay: overlayOf(switches, segments, cabling, sites, peers),
   };
   const [attached, loose] = [grouped(attachments, ({ owner }) => owner), grouped(unplaced, ({ owner }) => owner)];
   const built = switches.map((owner) => ({
@@ -126,12 +161,25 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
       owner.name,
       {
         device: { file, line },
-        vlans: new Map([...defined].map(([vlan, setting]) => [vlan, { file, line: setting.line }])),
+        vlans: new Map(
+          [...defined].map(([vlan, setting]) => [vlan, { file: setting.file ?? file, line: setting.line }]),
+        ),
         ports,
         gateways: new Map(gatewayLines.get(owner)?.map((one) => [one.gateway.name, { file, line: one.line }])),
       },
     ];
   });
+  const unreadLines = new Map(
+    switches.map((one) => [one.name, [...one.config.unreadLines, ...context.overlay.doubtsOf(one)]]),
+  );
+  for (const { name, config } of switches)
+    for (const { text, line, file = config.file } of unreadLines.get(name) ?? [])
+      notes.add(`${file}:${line}`, `${name} ${text}`);
+  for (const {
+    message,
+    places: [place],
+  } of context.overlay.faults.evident.filter(({ isMistake, kind }) => isMistake || kind !== "sessions"))
+    notes.add(`${place?.file}:${place?.line}`, message);
   const uses = fileUses(contents, switches, facts);
   for (const { name, why } of uses) if (why !== undefined) notes.add(name, `is not used: ${why}`);
   return {
@@ -141,15 +189,17 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
     portHints: portHints(switches, cabling, facts),
     openTrunks: built.flatMap(({ openTrunks }) => openTrunks),
     files: uses,
+    unreadLines,
+    tunnels: context.overlay.faults,
     configs: new Map(switches.map(({ name, config }) => [name, config])),
     areSitesGuessed: areFromLocations(sites, facts.sites),
   };
 }
 
-function readFiles(files: readonly SavedFile[]): readonly FileContent[] {
+function readFiles(files: readonly SavedFile[], routing: ReadonlyMap<string, SavedFile>): readonly FileContent[] {
   let interfaces = 0;
   const contents = sortedBy(files, ({ name }) => name).map((file) => {
-    const content = readFile(file);
+    const content = readFile(file, routing.get(file.name));
     for (const config of content.configs) interfaces += config.interfaces.size;
     if (interfaces > limits.importedInterfaces)
       throw importError("", `has more than ${limits.importedInterfaces} interfaces`, "Import the network in parts.");
@@ -169,13 +219,12 @@ function readFiles(files: readonly SavedFile[]): readonly FileContent[] {
 /** Of several configurations with one host name the last file counts, because dated backups sort by age. */
 function switchesOf(contents: readonly FileContent[], notes: NoteList): readonly Switch[] {
   const byName = new Map<string, SwitchConfig>();
-  const isSaved = ({ file }: SwitchConfig): boolean => /startup|\.(?:bak|old|orig)$|~$/i.test(file);
   for (const config of contents.flatMap(({ configs }) => configs)) {
     config.name = deviceName(config.name);
     const other = byName.get(config.name.toLowerCase());
     const isWorse =
       other !== undefined &&
-      ((isSaved(config) && !isSaved(other)) || (config.interfaces.size === 0 && other.interfaces.size > 0));
+      ((isBackup(config) && !isBackup(other)) || (config.interfaces.size === 0 && other.interfaces.size > 0));
     if (!isWorse) byName.set(config.name.toLowerCase(), config);
   }
   const configs = sortedBy([...byName.values()], ({ name }) => name);
@@ -189,17 +238,24 @@ function fileUses(
   switches: readonly Switch[],
   facts: SavedFacts,
 ): readonly FileUse[] {
-  const files = new Map(switches.map(({ name, config }) => [name.toLowerCase(), config.file]));
+  const files = new Map(switches.map(({ name, config }) => [name.toLowerCase(), config]));
   return contents.map(({ name, configs, unsupported, unsupportedName }): FileUse => {
-    const used = configs.find((config) => files.get(config.name.toLowerCase()) === name);
+    const used = configs.find((config) => files.get(config.name.toLowerCase())?.file === name);
     if (used !== undefined) return { name, kind: "configuration", device: used.name };
     const [replaced] = configs;
+    const rival = files.get(replaced?.name.toLowerCase() ?? "");
+    if (replaced !== undefined && rival !== undefined && !isVersionOf(replaced, rival))
+      return {
+        name,
+        kind: "unused",
+        why: `${rival.file} has the same host name ${replaced.name}, but may be another switch`,
+      };
     const why =
       replaced !== undefined
-        ? `${files.get(replaced.name.toLowerCase())} is also a configuration of ${replaced.name}`
+        ? `${rival?.file} is also a configuration of ${replaced.name}`
         : unsupported !== undefined
           ? `it is a configuration of ${unsupported}, which is not supported`
-          : "it is not a configuration, a neighbour table, a MAC table or a CSV of cables or sites";
+          : "it is not a configuration, a neighbour table, a MAC table, a whole VLAN table or a CSV of cables or sites";
     if (unsupportedName !== undefined) return { name, kind: "unused", why, device: deviceName(unsupportedName) };
     return (
       facts.uses.get(name) ?? { name, kind: "unused", why, content: replaced === undefined ? "unrelated" : "replaced" }

@@ -156,7 +156,7 @@ describe("NX-OS", () => {
       nexus(
         name,
         {
-          nve1: `source-interface loopback1; member vni ${vnis}`,
+          nve1: `source-interface loopback1; global mcast-group 239.0.0.1 L2; member vni ${vnis}`,
           loopback1: `ip address 10.9.9.${address}/32`,
           "Ethernet1/1": `no switchport; ip address 10.1.1.${address}/30`,
         },

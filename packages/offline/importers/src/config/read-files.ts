@@ -14,6 +14,9 @@ import type { Neighbour } from "./tables/neighbour-tables.ts";
 import { syntaxOf } from "./text/platform.ts";
 import { sectionsOf } from "./text/saved-lines.ts";
 import type { Section } from "./text/saved-lines.ts";
+import { nameOfFile } from "./file-names.ts";
+import { vlanRowsIn } from "./tables/vlan-tables.ts";
+import type { VlanRow } from "./tables/vlan-tables.ts";
 
 export interface FileContent {
   readonly name: string;
@@ -27,14 +30,24 @@ export interface FileContent {
 }
 
 export interface SavedTables {
-  /** The switch that printed the tables, if a prompt or a configuration in the file names it. */
+  /** The switch that printed the tables, if a prompt names it. */
   readonly host?: string;
   readonly neighbours: readonly Neighbour[];
   readonly macs: readonly MacRow[];
+  readonly vlans: readonly VlanRow[];
+  /** The configuration in the same file. */
+  readonly config?: SwitchConfig;
 }
 
-/** @param typed commands that are read as if they had been entered on the switch afterwards. */
-export function readFile({ name, text }: SavedFile, typed: readonly string[] = []): FileContent {
+/**
+ * @param routing the frr.conf that belongs to the file.
+ * @param typed commands for each configuration in the file. They are read as if they had been entered afterwards.
+ */
+export function readFile(
+  { name, text }: SavedFile,
+  routing?: SavedFile,
+  typed: readonly (readonly string[])[] = [],
+): FileContent {
   const csv = csvTableOf(text);
   if (csv !== undefined && (csv.kind === "sites" || csv.hasHeader)) return { name, configs: [], tables: [], csv };
   const sections = sectionsOf(text);
@@ -45,23 +58,34 @@ export function readFile({ name, text }: SavedFile, typed: readonly string[] = [
   for (const [host, own] of grouped(sections, (section) => section.host ?? firstHost)) {
     const lines = configSections(own).flatMap((section) => section.lines);
     const syntax = syntaxOf(lines);
-    for (const command of typed)
+    for (const command of syntax === undefined ? [] : (typed[configs.length] ?? []))
       lines.push({ number: 0, indent: command.length - command.trimStart().length, text: command.trim() });
     let config: SwitchConfig | undefined;
     if (syntax?.kind === "unsupported") unsupported = syntax.system;
     else if (syntax?.kind === "junos") config = readJunos(name, lines);
-    else if (syntax?.kind === "cumulus") config = readCumulus(syntax.syntax, name, lines);
+    else if (syntax?.kind === "cumulus")
+      config = readCumulus(
+        syntax.syntax,
+        name,
+        lines,
+        routing && { name: routing.name, lines: sectionsOf(routing.text).flatMap((section) => section.lines) },
+      );
     else if (syntax?.kind === "indented") config = readIndented(syntax.platform, name, lines);
     if (config?.name === "" && config.interfaces.size === 0) config = undefined;
     if (config !== undefined) {
-      if (config.name === "" || factoryNames.test(config.name))
-        config.name = host === undefined || factoryNames.test(host) ? nameOfFile(name) : host;
+      const stated = [config.name, host ?? ""].find((one) => one !== "" && !factoryNames.test(one));
+      Object.assign(config, { name: stated ?? nameOfFile(name), isNamedByFile: stated === undefined });
       configs.push(config);
     }
     const outputs = own.filter(({ command }) => command === undefined || !showsConfig.test(command));
     const neighbours = outputs.flatMap((section) => neighboursIn(section.lines));
     const macs = outputs.flatMap((section) => macRowsIn(section.lines));
-    if (neighbours.length + macs.length > 0) tables.push({ host: config?.name ?? host, neighbours, macs });
+    const vlans =
+      own
+        .map((section) => (/\||vlan (?:id|name|\d)/.test(section.command ?? "") ? [] : vlanRowsIn(section.lines)))
+        .findLast(({ length }) => length > 0) ?? [];
+    if (neighbours.length + macs.length + vlans.length > 0)
+      tables.push({ host: factoryNames.test(host ?? "") ? undefined : host, config, neighbours, macs, vlans });
   }
   const unsupportedName =
     unsupported === undefined ? undefined : (foreignName.exec(text)?.[1] ?? firstHost ?? nameOfFile(name));
@@ -87,17 +111,4 @@ function configSections(sections: readonly Section[]): readonly Section[] {
   if (shown.length === 0)
     return sections.filter(({ command }) => command === undefined || !/^(?:sh|lldp|n(?:et|v) show)/i.test(command));
   return running.length > 0 ? running : shown;
-}
-
-/** Returns the file's name without its extension, or the name of its folder if all switches would use the same name. */
-function nameOfFile(path: string): string {
-  const names = path.split(/[\\/]/).map((part) => part.replace(/\.(?:cfg|conf|config|txt|log|set|ya?ml)$/i, ""));
-  return (
-    names.findLast(
-      (name) =>
-        !/^(?:interfaces|network|etc|nvue\.d|startup|config|(?:show[-_ ])?run(?:ning)?(?:-config)?|startup-config)$/i.test(
-          name,
-        ),
-    ) ?? path
-  );
 }

@@ -6,6 +6,7 @@ import { importError, parseAddress } from "@trunkline/fabric";
 import type { Platform, SpanningTree, VlanBits } from "@trunkline/fabric";
 import { remembered } from "@trunkline/model";
 import { limits } from "../limits.ts";
+import type { BgpConfig, Remark, TunnelConfig } from "./tunnel-config.ts";
 
 export interface SwitchConfig {
   /** The fabric has no platform for Dell OS10, because Trunkline writes no commands for it. */
@@ -17,8 +18,11 @@ export interface SwitchConfig {
   location?: string;
   readonly vlans: Map<number, VlanConfig>;
   /** VLANs that are defined but turned off, with the command that turns each on. */
-  readonly suspendedVlans: Map<number, { readonly line: number; readonly remedy: "state active" | "no shutdown" }>;
-  /** The VLANs were read from a saved table, because VTP keeps them outside the configuration. */
+  readonly suspendedVlans: Map<
+    number,
+    { readonly line: number; readonly file?: string; readonly remedy: "state active" | "no shutdown" }
+  >;
+  /** VTP may keep VLANs outside the configuration. Only a saved table shows them. */
   usesVtp?: boolean;
   /** False if the switch may have VLANs that the configuration does not show. */
   showsAllVlans: boolean;
@@ -28,6 +32,13 @@ export interface SwitchConfig {
   pair?: PairConfig;
   spanningTree?: SpanningTree;
   vtep?: { address?: string; hasRoutedVni?: boolean };
+  tunnel?: TunnelConfig;
+  /** Missing on Cumulus, whose sessions are not read. */
+  bgp?: BgpConfig;
+  readonly unreadLines: UnreadLine[];
+  stated?: StatedSettings;
+  /** The name comes from the path of the file. */
+  isNamedByFile?: boolean;
   anycastMac?: string;
   otvSite?: string;
   otvSiteVlan?: number;
@@ -40,10 +51,43 @@ export interface SwitchConfig {
   readonly remarks: { readonly line: number; readonly message: string }[];
 }
 
+/** A line that may affect traffic and is not understood. Its `text` has fixed words, because the line may have a secret. */
+export interface UnreadLine extends Remark {
+  /** The interface that the line affects. Default: all. */
+  readonly port?: string;
+  /** Default: all. */
+  readonly vlans?: VlanBits;
+}
+
+/** Settings that matter only if another switch has another value. A setting without a line is missing. */
+export type StatedSettings = Partial<Record<StatedKey, { readonly value: string; readonly line: number }>>;
+
+export type StatedKey =
+  | "treeMode"
+  | "treeRegion"
+  | "treeRevision"
+  | "treeOffVlans"
+  | "assurance"
+  | "portType"
+  | "treeGuard"
+  | "domain"
+  | "systemMac"
+  | "peerGateway"
+  | "duplex"
+  | "mtu"
+  | "version"
+  | "authentication"
+  | "key"
+  | "interval"
+  | "mac";
+
 export interface VlanConfig {
   readonly line: number;
+  /** Set if the VLAN comes from a saved table. */
+  readonly file?: string;
   name?: string;
   vni?: number;
+  vniLine?: number;
 }
 
 /** One half of a vPC, MLAG, VSX or MC-LAG pair. */
@@ -88,6 +132,7 @@ export interface InterfaceConfig {
   isDesirable?: boolean;
   profile?: { readonly name: string; readonly isEnabled: boolean; readonly line: number };
   channelMode?: string;
+  stated?: StatedSettings;
   /** The line of each feature that can close the port or drop its frames, or that exempts the port from one. */
   guards?: Partial<Record<PortGuard, number>>;
   /** The number of addresses that port security accepts. Default 1. */
@@ -118,6 +163,7 @@ export interface InterfaceConfig {
   readonly gateways: GatewayConfig[];
   /** Names of the access lists for incoming frames. */
   accessLists?: { ip?: string; mac?: string };
+  accessListLine?: number;
   /** OTV: the value that all edge devices of an overlay share. */
   overlayId?: string;
 }
@@ -153,6 +199,7 @@ export interface GatewayConfig {
   weight?: number;
   helloMs?: number;
   holdMs?: number;
+  stated?: StatedSettings;
   isShutDown?: boolean;
 }
 
@@ -185,6 +232,7 @@ export function emptyConfig(platform: SwitchConfig["platform"], file: string, li
     routingProtocols: new Set(),
     filters: { lists: new Map(), maps: new Map(), applied: [] },
     remarks: [],
+    unreadLines: [],
   };
 }
 
@@ -228,6 +276,11 @@ export function markUnread(port: InterfaceConfig, subject: string, line: number)
   port.vlans = { kind: "unknown", why: `its configuration has ${subject} that Trunkline does not understand` };
   port.vlansLine = line;
 }
+
+export const unreadIn = (place: string, line: number): Remark => ({
+  text: `has a line ${place} that Trunkline does not understand`,
+  line,
+});
 
 /** Descriptions are printed, so everything from a word that announces a secret is removed. */
 export function descriptionOf(text: string): string | undefined {

@@ -89,15 +89,46 @@ export function hostNetworks(sheets: readonly Sheet[], found: RvtoolsExport, not
         ...found.portGroups.of(host),
         ...used.flatMap((one) => found.portGroups.find(host, one.network, one.switch) ?? []),
       ];
+      const usbSwitches = managementSwitches(
+        groups,
+        [...(nics.get(host)?.values() ?? [])],
+        kernelAdapters,
+        usedInCluster,
+      );
+      for (const name of usbSwitches)
+        notes.addOf(
+          "links to management controllers",
+          `${name} of ${host.name} left out: it leads only to the host's management controller`,
+        );
       const uplinks = [...(nics.get(host)?.values() ?? [])]
-        .filter((row) => row.text("switch") !== "" && row.text("device") !== "")
+        .filter((row) => row.text("switch") !== "" && row.text("device") !== "" && !usbSwitches.has(row.text("switch")))
         .map((row) => uplinkOf(host, row));
-      const portGroups = [...new Map(groups.map((group) => [group.name, group])).values()];
+      const portGroups = [...new Map(groups.map((group) => [group.name, group])).values()].filter(
+        (group) => !usbSwitches.has(group.switch),
+      );
       return [
         { host, uplinks, portGroups, kernelAdapters, standardSwitches: switches.get(host), vms: vmsOf.get(host) ?? [] },
       ];
     });
   });
+}
+
+/** Returns the switches without VMs and network cards whose adapters all have link-local addresses. */
+function managementSwitches(
+  groups: readonly PortGroup[],
+  nics: readonly RowOf<typeof vNic>[],
+  adapters: readonly RowOf<typeof vKernel>[],
+  used: readonly { readonly network: string }[],
+): ReadonlySet<string> {
+  const switchOf = (network: string): string => groups.find(({ name }) => name === network)?.switch ?? "";
+  const local = [...grouped(adapters, (row) => switchOf(row.text("network")))].filter(
+    ([name, own]) =>
+      name !== "" &&
+      own.every((row) => row.text("address").startsWith("169.254.")) &&
+      nics.every((row) => row.text("switch") !== name || row.text("device").startsWith("vusb")) &&
+      used.every(({ network }) => switchOf(network) !== name),
+  );
+  return new Set(local.map(([name]) => name));
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Reads the VMkernel adapters of a host, and the teaming of its port groups. Pure. */
+/** Reads the VMkernel adapters of a host, and the teaming and security of its port groups. Pure. */
 import { deviceName } from "@trunkline/fabric";
 import type { DeviceInterface, Teaming } from "@trunkline/fabric";
 import { defined } from "@trunkline/model";
@@ -7,6 +7,7 @@ import type { Notes } from "../notes.ts";
 import { mtuRange, uplinksOf } from "./host-network.ts";
 import type { HostNetwork } from "./host-network.ts";
 import type { CabledHost, HostSegments } from "./host-segments.ts";
+import type { PortGroup } from "./port-groups.ts";
 
 export type { Teaming };
 
@@ -43,4 +44,27 @@ export function teamingOf({ name: host, network, uplinks }: Host, notes: Notes):
     const isDistributed = group.row.text("host") === "";
     return [{ host, network: deviceName(group.name), isDistributed, usesIpHash, notifiesSwitches, activeUplinks }];
   });
+}
+
+const securityNames = [
+  ["promiscuous", "promiscuous mode"],
+  ["macChanges", "MAC address changes"],
+  ["forgedTransmits", "forged transmits"],
+] as const;
+
+export function securityOf(
+  { standardSwitches }: HostNetwork,
+  group: PortGroup,
+  notes: Notes,
+): Readonly<Record<string, string>> {
+  const policy: Record<string, string> = {};
+  for (const [column, name] of securityNames) {
+    const isAccepted = notes.attempt(
+      "security policy of",
+      group.name,
+      () => group.row.flag(column) ?? standardSwitches?.get(group.switch)?.flag(column),
+    );
+    if (isAccepted !== undefined) policy[name] = isAccepted ? "accept" : "reject";
+  }
+  return policy;
 }

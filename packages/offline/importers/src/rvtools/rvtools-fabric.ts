@@ -38,7 +38,7 @@ import type { Location } from "./location.ts";
 import type { PortGroup } from "./port-groups.ts";
 import { readExport } from "./read-export.ts";
 import type { EsxVm, RvtoolsExport, VmAdapter } from "./read-export.ts";
-import { adaptersOf, teamingOf } from "./host-settings.ts";
+import { adaptersOf, securityOf, teamingOf } from "./host-settings.ts";
 import type { Teaming } from "./host-settings.ts";
 
 export interface RvtoolsOptions {
@@ -86,7 +86,7 @@ export function rvtoolsFabric(sheets: readonly Sheet[], options: RvtoolsOptions,
     devices: hosts.map((host) => {
       const interfaces = adaptersOf(host, segments, notes);
       return {
-        ...deviceOf(host, domains, origins),
+        ...deviceOf(host, domains, origins, notes),
         ...migrations.get(host),
         ...(interfaces.length > 0 && { interfaces }),
       };
@@ -189,7 +189,12 @@ function siteOf(datacenter: string, { sites }: Fabric): string | undefined {
 }
 
 /** @param domains the MLAG domain or the name of each switch. */
-function deviceOf(host: Host, domains: ReadonlyMap<string, string>, origins: Map<string, SheetPlace>): Device {
+function deviceOf(
+  host: Host,
+  domains: ReadonlyMap<string, string>,
+  origins: Map<string, SheetPlace>,
+  notes: Notes,
+): Device {
   const { name, site, network, cables } = host;
   origins.set(name, network.host.origin.place);
   const uplinks: readonly Uplink[] =
@@ -215,7 +220,7 @@ function deviceOf(host: Host, domains: ReadonlyMap<string, string>, origins: Map
     .toSorted(([one], [other]) => (one < other ? -1 : 1))
     .map(([label, group]) => {
       origins.set(`${name}/${label}`, group.row.place);
-      return networkOf(label, group, host.uplinks);
+      return networkOf(label, group, host.uplinks, securityOf(network, group, notes));
     });
   return {
     name,
@@ -226,9 +231,15 @@ function deviceOf(host: Host, domains: ReadonlyMap<string, string>, origins: Map
   };
 }
 
-function networkOf(name: string, group: PortGroup, uplinks: readonly Uplink[]): NamedNetwork {
+function networkOf(
+  name: string,
+  group: PortGroup,
+  uplinks: readonly Uplink[],
+  security: NamedNetwork["policy"],
+): NamedNetwork {
   const { active, standby, isOrdered } = uplinksOf(group, uplinks);
   const isNumber = /^\d+$/.test(group.vlan);
+  const policy = { ...security, ...(!isNumber && group.vlan !== "all" && { vlans: group.vlan.slice(0, policyChars) }) };
   const isDefault = !isOrdered || active.length === uplinks.filter((uplink) => uplink.switch === group.switch).length;
   const names = (some: readonly Uplink[]): readonly string[] => some.map((uplink) => uplink.name);
   return {
@@ -236,7 +247,7 @@ function networkOf(name: string, group: PortGroup, uplinks: readonly Uplink[]): 
     vlan: isNumber ? Number(group.vlan) : networkVlan.all,
     ...(group.switch !== "" && { bridge: deviceName(group.switch) }),
     ...(!isDefault && { uplinks: { active: names(active), ...(standby.length > 0 && { standby: names(standby) }) } }),
-    ...(!isNumber && group.vlan !== "all" && { policy: { vlans: group.vlan.slice(0, policyChars) } }),
+    ...(Object.keys(policy).length > 0 && { policy }),
   };
 }
 

@@ -118,6 +118,12 @@ export const vHost = sheet(
   { host: "name", speed: "cpumhz", cores: "numcpucores", memory: "memorysize" },
 );
 
+const security = {
+  promiscuous: ["promiscuousmode", "allowpromiscuous", "dvportallowpromiscuous"],
+  macChanges: ["macchanges", "dvportmacchanges"],
+  forgedTransmits: ["forgedtransmits", "dvportforgedtransmits"],
+} as const;
+
 /** vPort has the port groups of each host's standard switches. dvPort has those of distributed switches, without hosts. */
 export const vPort = sheet(
   "vport",
@@ -131,6 +137,7 @@ export const vPort = sheet(
       standby: ["standbyuplink", "dvportstandbyuplink"],
       policy: ["policy", "dvportpolicy"],
       notify: ["notifyswitch", "notifyswitches", "dvportnotifyswitch"],
+      ...security,
       serverId: ["visdkuuid", "dvportinstanceuuid"],
       server: ["visdkserver", "dvportvisdkserver"],
     },
@@ -154,6 +161,7 @@ export const vSwitch = sheet(
       mtu: ["mtu"],
       policy: ["policy"],
       notify: ["notifyswitch", "notifyswitches"],
+      ...security,
     },
     required: ["host", "switch", "mtu"],
   },

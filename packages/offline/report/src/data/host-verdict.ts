@@ -3,6 +3,8 @@ import { doubtText, endName, faultText, indexFabric, isActive, listed, nicState,
 import type { FabricIndex, Nic, Port } from "@trunkline/fabric";
 import { remembered } from "@trunkline/model";
 import type { SettingFinding } from "../settings/setting-finding.ts";
+import { unreadText } from "./unread-lines.ts";
+import type { LineFinder } from "./unread-lines.ts";
 
 export interface HostVerdict {
   /** "standby": the NIC works until its host fails over to a standby uplink. */
@@ -18,7 +20,7 @@ export type HostJudge = (network: Network, host: string) => HostVerdict;
 const ok: HostVerdict = { state: "ok" };
 
 /** A NIC that the fabric connects is judged again without the ports that a setting closes. */
-export function hostJudge(index: FabricIndex, settings: readonly SettingFinding[]): HostJudge {
+export function hostJudge(index: FabricIndex, settings: readonly SettingFinding[], findLine: LineFinder): HostJudge {
   const closers = new Map(
     settings.flatMap((setting) => setting.closes?.ports.map((end) => [endName(end), setting] as const) ?? []),
   );
@@ -29,9 +31,9 @@ export function hostJudge(index: FabricIndex, settings: readonly SettingFinding[
       verdicts,
       [nic.segment, nic.network, nic.attachment?.bridge, nic.attachment?.vlan, nic.peer, host].join("\n"),
       () => {
-        const described = hostVerdict(index, nic, host);
+        const described = hostVerdict(index, nic, host, findLine);
         if (closed === undefined || described.state === "cut") return described;
-        const { state, subject = "" } = hostVerdict(closed, nic, host);
+        const { state, subject = "" } = hostVerdict(closed, nic, host, findLine);
         const setting = closers.get(subject) ?? settings.find(({ subjects }) => subjects[0] === subject);
         return setting === undefined ? described : { state, why: setting.message, subject: setting.subjects[0] };
       },
@@ -56,8 +58,14 @@ function withClosedPorts({ fabric }: FabricIndex, closers: ReadonlyMap<string, S
   });
 }
 
-function hostVerdict(index: FabricIndex, nic: Network, host: string): HostVerdict {
-  const { faults, doubts, portGroupProblem } = nicState(index, { nic, vlan: nic.segment, peer: nic.peer }, host);
+function hostVerdict(index: FabricIndex, nic: Network, host: string, findLine: LineFinder): HostVerdict {
+  const {
+    faults,
+    doubts,
+    portGroupProblem,
+    main = host,
+    uplinks,
+  } = nicState(index, { nic, vlan: nic.segment, peer: nic.peer }, host);
   if (portGroupProblem !== undefined) return { state: "cut", why: portGroupProblem, subject: nic.network };
   const [doubt] = doubts;
   const fault = faults.find(isActive) ?? (doubt === undefined ? faults[0] : undefined);
@@ -65,7 +73,15 @@ function hostVerdict(index: FabricIndex, nic: Network, host: string): HostVerdic
     const { problem, subject } = faultText(index, fault);
     return { state: fault.isStandby ? "standby" : "cut", why: problem, subject };
   }
-  if (doubt === undefined) return ok;
+  if (doubt === undefined) {
+    const line = findLine(
+      nic.segment,
+      host,
+      main,
+      uplinks?.open.map(({ link }) => link),
+    );
+    return line === undefined ? ok : { state: "unknown", why: unreadText(line) };
+  }
   const { why, subject } =
     index.linksOf(host).length === 0 ? { why: "the cables of the host are unknown" } : doubtText(index, doubt);
   return { state: "unknown", why, subject };

@@ -4,6 +4,7 @@ import type { FabricIndex } from "@trunkline/fabric";
 import { countText } from "@trunkline/model";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 import { skippedFiles } from "./sources.ts";
+import { unreadLinesOf } from "./unread-lines.ts";
 
 export interface OpenQuestion {
   readonly kind:
@@ -16,6 +17,7 @@ export interface OpenQuestion {
     | "host-cables"
     | "neighbours"
     | "ports"
+    | "lines"
     | "settings"
     | "vlan-lists"
     | "routes"
@@ -152,6 +154,16 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ),
     ...ifAny(
       {
+        kind: "lines",
+        settledBy:
+          "a copy of the configuration without these lines, once you have checked that they let the frames of VMs pass",
+        items: unreadLinesOf(sources).map(({ device, text, place }) => ({ name: device, why: text, place })),
+      },
+      (count) =>
+        `The effect of ${countText(count, "line")} is unknown, so a VLAN that passes there is not proven to work.`,
+    ),
+    ...ifAny(
+      {
         kind: "settings",
         settledBy: "nothing; check these settings on the switches themselves",
         items: named(
@@ -164,7 +176,7 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ...ifAny(
       {
         kind: "vlan-lists",
-        settledBy: "a fabric document with the VLANs of these switches",
+        settledBy: 'the output of "show vlan brief" of these switches',
         items: named(
           switches.filter(({ name, kind, vlans }) => kind === "switch" && vlans === undefined && places.has(name)),
         ),
@@ -194,11 +206,11 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
         kind: "migration",
         settledBy: isProxmox
           ? "a migration network on a bridge or VLAN whose switch ports are known"
-          : "an RVTools export with the sheet vSC_VMK, and --vmotion with the name of the port group",
+          : "an RVTools export with the sheets vSC_VMK, vPort and dvPort, and --vmotion with the name of the port group",
         items: hasVms ? named(hosts.filter(({ migration }) => migration === undefined)) : [],
       },
       (count) =>
-        `The ${isProxmox ? "migration network" : "vMotion adapter"} is unknown for ${countText(count, "host")}, so evacuations leave them out.`,
+        `The ${isProxmox ? "migration network" : "VLAN of vMotion"} is unknown for ${countText(count, "host")}, so evacuations leave them out.`,
     ),
     ...ifAny(
       {

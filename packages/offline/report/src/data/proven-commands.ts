@@ -19,10 +19,12 @@ import {
   vlanPortOf,
 } from "@trunkline/fabric";
 import type { ConfigChange, Device, Fabric, FabricIndex, Port } from "@trunkline/fabric";
+import type { LeafFault } from "@trunkline/importers";
 import { grouped } from "@trunkline/model";
 import { settingsAt } from "../settings/setting-finding.ts";
 import type { SettingFinding, TypedCommands } from "../settings/setting-finding.ts";
 import type { ReportSources } from "./sources.ts";
+import { concerns } from "./unread-lines.ts";
 
 /** The findings of one cause. The first gives the words. */
 export type FindingGroup = readonly [SettingFinding, ...SettingFinding[]];
@@ -75,13 +77,24 @@ export function remediesOf(
 const unproven = "no commands are given, because their effect could not be proven";
 
 function draftOf(index: FabricIndex, sources: ReportSources, group: FindingGroup): Draft {
-  const { typed, explains } = group[0];
+  const { explains, tunnel } = group[0];
+  const typed = tunnel === undefined ? group[0].typed : tunnelCommands(group);
   if (explains !== undefined) {
     const isWritable = typed !== undefined && platformOf(index.device(typed.device)) !== undefined;
     return {
       group,
       changes: [],
-      texts: isWritable ? [{ ...typed, lines: [`! on ${typed.device}`, ...typed.lines] }] : [],
+      texts: isWritable
+        ? [
+            {
+              ...typed,
+              lines: [
+                `${/^(?:set|net|nv) /.test(typed.lines[0] ?? "") ? "#" : "!"} on ${typed.device}`,
+                ...typed.lines,
+              ],
+            },
+          ]
+        : [],
     };
   }
   const changes = merged(
@@ -94,6 +107,22 @@ function draftOf(index: FabricIndex, sources: ReportSources, group: FindingGroup
     lines: withoutRepeatedHeads(renderChanges(index.fabric, own)),
   }));
   return { group, changes, texts };
+}
+
+/** A separation that may be intended gets commands only if it cuts a known host off. */
+const sureTunnels = (group: FindingGroup): readonly SettingFinding[] =>
+  group.filter(
+    ({ tunnel, certainty, explains }) =>
+      tunnel !== undefined &&
+      (certainty === "yes" || group.some((effect) => effect.certainty === "yes" && explains?.(effect) === true)),
+  );
+
+function tunnelCommands(group: FindingGroup): TypedCommands | undefined {
+  const texts = new Set(sureTunnels(group).map(({ typed }) => typed?.lines.join("\n") ?? ""));
+  if (texts.size === 0 || texts.has("")) return undefined;
+  const lines = withoutRepeatedHeads([...texts].flatMap((text) => text.split("\n")));
+  const commit = { net: "net commit", nv: "nv config apply" }[lines[0]?.split(" ")[0] ?? ""];
+  return { device: group[0].typed?.device ?? "", lines: commit === undefined ? lines : [...lines, commit] };
 }
 
 /** Gives each port one MTU, and an access port one list with all its new VLANs. */
@@ -162,18 +191,30 @@ function prove(
 ): (draft: Draft) => string | undefined {
   const isSaved = (device: string): boolean => sources.switches?.configs.has(device) === true;
   const byDevice = grouped(
-    drafts.flatMap(({ texts }) => texts).filter(({ device }) => isSaved(device)),
+    drafts
+      .filter((draft) => !isOfTunnel(draft))
+      .flatMap(({ texts }) => texts)
+      .filter(({ device }) => isSaved(device)),
     ({ device }) => device,
   );
   const changed = new Map([...byDevice].map(([name, texts]) => [name, deviceAfter(index, sources, name, texts)]));
-  const isHarmful = ({ texts }: Draft): boolean =>
-    texts.some(({ device }) => isSaved(device) && changed.get(device) === undefined);
+  const tunnels = drafts.some(isOfTunnel) ? tunnelsAfter(index, sources, drafts) : undefined;
+  const isHarmful = (draft: Draft): boolean =>
+    isOfTunnel(draft)
+      ? tunnels?.isRepaired(draft) !== true
+      : draft.texts.some(({ device }) => isSaved(device) && changed.get(device) === undefined);
   if (drafts.some(isHarmful)) return (draft) => (isHarmful(draft) ? unproven : undefined);
   const described = applyChanges(
     index.fabric,
     drafts.flatMap(({ changes }) => changes).filter((change) => !isSaved(deviceOf(change))),
   );
-  const fabric = { ...described, devices: described.devices.map((device) => changed.get(device.name) ?? device) };
+  const fabric = {
+    ...described,
+    devices: described.devices.map((device) => ({
+      ...(changed.get(device.name) ?? device),
+      ...tunnels?.changes.get(device.name),
+    })),
+  };
   const touched = touchedSegments(index, fabric);
   const after = indexFabric(fabric);
   const objections = lostPaths(index, after, touched);
@@ -189,6 +230,37 @@ function prove(
       .map(keyOf),
   );
   return ({ group }) => (group.some((finding) => left.has(keyOf(finding))) ? unproven : undefined);
+}
+
+const isOfTunnel = ({ group }: Draft): boolean => group[0].tunnel !== undefined;
+
+/** A tunnel has two ends, so all switches are imported again. Undefined if the result depends on the order. */
+function tunnelsAfter(index: FabricIndex, { switches }: ReportSources, drafts: readonly Draft[]) {
+  const texts = drafts.flatMap((draft) => draft.texts);
+  const [after, reversed] = [texts, texts.toReversed()].map((order) =>
+    switches?.importAgain(
+      new Map(
+        [...grouped(order, ({ device }) => device)].map(([name, own]) => [name, own.flatMap(({ lines }) => lines)]),
+      ),
+    ),
+  );
+  if (switches === undefined || after === undefined || !isSame(after.fabric.devices, reversed?.fabric.devices))
+    return undefined;
+  const isNew = ({ leaf, segment }: LeafFault): boolean => switches.tunnels.of(leaf, segment).length === 0;
+  if (after.tunnels.evident.some(isNew)) return undefined;
+  const isGone = ({ leaf, device, segment }: LeafFault): boolean =>
+    after.tunnels.of(leaf, segment).length === 0 &&
+    after.unreadLines
+      .get(device)
+      ?.some((line) => line.port === undefined && concerns(line, index.vlanOf(segment, device) ?? 0)) !== true;
+  const changed = after.fabric.devices.filter(
+    ({ name, vtep }) => vtep !== undefined && !isSame(vtep, index.device(name)?.vtep),
+  );
+  return {
+    changes: new Map(changed.map(({ name, vtep, vlans }) => [name, { vtep, vlans }])),
+    isRepaired: ({ group }: Draft): boolean =>
+      sureTunnels(group).every(({ tunnel }) => tunnel !== undefined && isGone(tunnel)),
+  };
 }
 
 /** Undefined if the commands change nothing that is read, depend on their order, or take something away. */
@@ -242,15 +314,21 @@ function keepsTraffic(index: FabricIndex, device: string, before: Port, after: P
   );
 }
 
+const islandOf = ({ vtep }: Device, vlan: number): string | undefined =>
+  vtep?.vlans?.includes(vlan) === false
+    ? undefined
+    : (vtep?.islands?.find(({ vlans }) => vlans.includes(vlan))?.name ?? "");
+
 function touchedSegments(index: FabricIndex, { devices, segments }: Fabric): readonly string[] {
   const names = devices.flatMap((after) => {
     const before = index.device(after.name) ?? after;
-    if (before === after) return [];
+    if (before.ports === after.ports && before.vlans === after.vlans && before.vtep === after.vtep) return [];
     const ports = after.ports
       .map(({ vlans }, at) => [before.ports[at]?.vlans ?? vlans, vlans] as const)
       .filter(([old, vlans]) => old !== vlans);
     const differs = (vlan = 0): boolean =>
       before.vlans?.includes(vlan) !== after.vlans?.includes(vlan) ||
+      islandOf(before, vlan) !== islandOf(after, vlan) ||
       ports.some(([old, vlans]) => tagSent(old, vlan) !== tagSent(vlans, vlan));
     return segments.map(({ name }) => name).filter((name) => differs(index.vlanOf(name, after.name)));
   });

@@ -1,8 +1,4 @@
 /** Plants faults in public designs, appends the printed commands to the files, and imports all files again. */
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import {
   applyChanges,
   carries,
@@ -16,33 +12,10 @@ import {
 } from "@trunkline/fabric";
 import type { ConfigChange, Endpoint, Fabric } from "@trunkline/fabric";
 import { importConfigs } from "@trunkline/importers";
-import type { SavedFile } from "@trunkline/importers";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { hasDesigns, readDesigns } from "./public-designs.fixture.ts";
 import { fabricReport } from "./report.ts";
-
-const archive = join(
-  process.env["TRUNKLINE_CONFIGS"] ?? join(import.meta.dirname, "../../../../../../shared/data/switch-configurations"),
-  "configs.tar.xz",
-);
-if (!existsSync(archive))
-  process.stderr.write(
-    "public designs: skipped, TRUNKLINE_CONFIGS names no folder and none lies beside the repository\n",
-  );
-
-function readDesigns(): readonly (readonly SavedFile[])[] {
-  const folder = mkdtempSync(join(tmpdir(), "trunkline-designs-"));
-  try {
-    execFileSync("tar", ["xJf", archive, "-C", folder, "--strip-components=1"]);
-    return readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map(({ name: set }) =>
-        readdirSync(join(folder, set)).map((name) => ({ name, text: readFileSync(join(folder, set, name), "utf8") })),
-      );
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
 
 /** Puts a server on each switch of the first VLANs that span several. */
 const serversIn = (fabric: Fabric): readonly Endpoint[] =>
@@ -93,12 +66,12 @@ function workingPaths(fabric: Fabric, servers: readonly Endpoint[]): readonly st
   });
 }
 
-test.skipIf(!existsSync(archive))(
+test.skipIf(!hasDesigns)(
   "printed commands in any order, and the removal of unused VLANs, lose no path",
   { timeout: 1_500_000 },
   () => {
     let gained = 0;
-    for (const design of readDesigns()) {
+    for (const design of readDesigns().values()) {
       const healthy = importConfigs(design);
       const servers = serversIn(healthy.fabric);
       const faults = faultsIn(healthy.fabric, servers);

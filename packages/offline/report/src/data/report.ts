@@ -6,8 +6,10 @@
 import { indexFabric } from "@trunkline/fabric";
 import type { Fabric, ImportNote } from "@trunkline/fabric";
 import { cabledPortFindings } from "../settings/cabled-ports.ts";
+import { unequalFindings } from "../settings/equal-groups.ts";
 import { gatewayFindings } from "../settings/gateway-settings.ts";
 import { teamingFindings } from "../settings/teaming.ts";
+import { tunnelFindings } from "../settings/tunnels.ts";
 import { vlanFindings } from "../settings/vlan-settings.ts";
 import { evacuations } from "./evacuations.ts";
 import type { Evacuations } from "./evacuations.ts";
@@ -26,6 +28,7 @@ import { bridgedSegments, clusterMatrices, judgedClusters, switchMatrix, withRed
 import type { ClusterMatrix, VlanMatrix } from "./vlan-matrix.ts";
 import { wideTrunks } from "./wide-trunks.ts";
 import type { WideTrunk } from "./wide-trunks.ts";
+import { lineFinder } from "./unread-lines.ts";
 
 export interface FabricReport {
   readonly counts: Readonly<Record<"sites" | "switches" | "hosts" | "vms" | "vlans" | "links", number>>;
@@ -44,10 +47,15 @@ export interface FabricReport {
 
 export function fabricReport(fabric: Fabric, sources: ReportSources): FabricReport {
   const index = indexFabric(fabric);
-  const settings = [cabledPortFindings, teamingFindings, gatewayFindings, vlanFindings].flatMap((rule) =>
-    rule(index, sources),
-  );
-  const judge = hostJudge(index, settings);
+  const settings = [
+    cabledPortFindings,
+    teamingFindings,
+    gatewayFindings,
+    vlanFindings,
+    tunnelFindings,
+    unequalFindings,
+  ].flatMap((rule) => rule(index, sources));
+  const judge = hostJudge(index, settings, lineFinder(index, sources));
   const judged = judgedClusters(index, judge);
   const problems = problemsOf(index, sources, withRedCells(index, judged, settings));
   const clusters = clusterMatrices(index, judged, problems);
@@ -65,7 +73,7 @@ export function fabricReport(fabric: Fabric, sources: ReportSources): FabricRepo
     problems,
     topology: topologyOf(index, problems),
     clusters,
-    switchVlans: clusters.length === 0 ? switchMatrix(index) : null,
+    switchVlans: clusters.length === 0 ? switchMatrix(index, sources, problems) : null,
     trombones: [...trombonesOf(index, sources), ...localDetours(index, sources)],
     evacuations: evacuated,
     sprawl: wideTrunks(index, sources),

@@ -13,7 +13,10 @@ export interface ReportSources {
   readonly unknownNetworks?: readonly { readonly name: string; readonly why: string }[];
   /** The trunks with unknown cables, as a CSV to fill in. */
   readonly cableTemplate?: string;
-  readonly switches?: Pick<ConfigImport, "configs" | "portHints" | "areSitesGuessed" | "readAgain">;
+  readonly switches?: Pick<
+    ConfigImport,
+    "configs" | "portHints" | "areSitesGuessed" | "readAgain" | "importAgain" | "tunnels" | "unreadLines"
+  >;
   readonly teaming?: readonly Teaming[];
 }
 
@@ -23,6 +26,7 @@ export interface InputFile extends Pick<FileUse, "content"> {
     | "configuration"
     | "neighbours"
     | "mac-table"
+    | "vlan-table"
     | "cables"
     | "sites"
     | "rvtools"

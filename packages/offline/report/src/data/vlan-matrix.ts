@@ -8,6 +8,9 @@ import { hostGroups, vmsOn } from "./host-groups.ts";
 import type { HostJudge, HostVerdict, Network } from "./host-verdict.ts";
 import { naturally } from "./natural-order.ts";
 import type { Problem } from "./problems.ts";
+import type { ReportSources } from "./sources.ts";
+import { concerns, unreadLinesOf, unreadText } from "./unread-lines.ts";
+import type { PlacedLine } from "./unread-lines.ts";
 
 export interface VlanMatrix {
   /** The devices of each column. */
@@ -215,11 +218,15 @@ export function bridgedSegments(index: FabricIndex): readonly Segment[] {
   return index.fabric.segments.filter((segment) => !routed.has(segment));
 }
 
-export function switchMatrix(index: FabricIndex): VlanMatrix {
+export function switchMatrix(index: FabricIndex, sources: ReportSources, problems: readonly Problem[]): VlanMatrix {
   const switches = index.fabric.devices
     .filter(({ kind }) => kind === "switch")
     .toSorted((left, right) => naturally(left.name, right.name));
-  const judges = switches.map((device) => vlanJudge(index, device));
+  const lines = grouped(
+    unreadLinesOf(sources).filter(({ port }) => port === undefined),
+    ({ device }) => device,
+  );
+  const judges = switches.map((device) => vlanJudge(index, device, lines.get(device.name) ?? [], problems));
   const rows = bridgedSegments(index)
     .toSorted((left, right) => left.vlan - right.vlan)
     .map(({ name, vlan }): MatrixRow => ({
@@ -229,7 +236,7 @@ export function switchMatrix(index: FabricIndex): VlanMatrix {
       vms: 0,
       cells: judges.map((judge) => judge(name)),
     }))
-    .filter(({ cells }) => cells.some(({ state }) => state === "ok" || state === "undefined"));
+    .filter(({ cells }) => cells.some((cell) => cell !== unlisted && cell !== plainCells.absent));
   return withSharedColumns(
     switches.map(({ name }) => name),
     rows,
@@ -239,13 +246,24 @@ export function switchMatrix(index: FabricIndex): VlanMatrix {
 const plainCells = { ok: { state: "ok" }, absent: { state: "absent" }, undefined: { state: "undefined" } } as const;
 const unlisted: MatrixCell = { state: "unknown", why: "the configuration does not list its VLANs" };
 
-function vlanJudge(index: FabricIndex, device: Device): (segment: string) => MatrixCell {
+function vlanJudge(
+  index: FabricIndex,
+  device: Device,
+  lines: readonly PlacedLine[],
+  problems: readonly Problem[],
+): (segment: string) => MatrixCell {
+  const tunnels = problems.filter(({ rule, subjects }) => rule === "vxlan" && subjects[0] === device.name);
   const defined = new Set(device.vlans);
   const missing = new Set(undefinedVlans(index, device).flatMap(({ vlan, user }) => (user === "none" ? [] : [vlan])));
   return (segment) => {
     const vlan = index.vlanOf(segment, device.name);
     if (vlan === undefined) return plainCells.absent;
+    const problem = tunnels.find(({ subjects }) => subjects.includes(segment));
+    if (problem !== undefined)
+      return { state: problem.certainty === "yes" ? "cut" : "unknown", why: problem.message, problem: problem.number };
     if (device.vlans === undefined) return unlisted;
+    const line = defined.has(vlan) ? lines.find((one) => concerns(one, vlan)) : undefined;
+    if (line !== undefined) return { state: "unknown", why: unreadText(line) };
     if (defined.has(vlan)) return plainCells.ok;
     return missing.has(vlan) ? plainCells.undefined : plainCells.absent;
   };

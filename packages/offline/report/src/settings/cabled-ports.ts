@@ -10,7 +10,6 @@ import type { PortSettings, SettingFinding } from "./setting-finding.ts";
 
 interface Cable {
   readonly index: FabricIndex;
-  readonly sources: ReportSources;
   readonly view: LinkView;
   readonly near: PortSettings;
   readonly far: PortSettings | undefined;
@@ -22,11 +21,11 @@ export function cabledPortFindings(index: FabricIndex, sources: ReportSources): 
     .flatMap((view) => {
       const near = settingsAt(sources, view.near);
       if (near === undefined || view.nearPort?.isEnabled === false || view.farPort?.isEnabled === false) return [];
-      const cable = { index, sources, view, near, far: settingsAt(sources, view.far) };
+      const cable = { index, view, near, far: settingsAt(sources, view.far) };
       const rules =
         index.device(view.far.device)?.kind === "host"
           ? [portSecurity, bridgeAssurance, arpInspection]
-          : [channelModes, pairNumbers, bpduGuard];
+          : [channelModes, bpduGuard];
       return [...rules, portMode].flatMap((rule) => rule(cable) ?? []);
     });
 }
@@ -123,28 +122,6 @@ function channelModes({ near, far, view }: Cable): SettingFinding | undefined {
     advice: 'use the mode "active" at both ends; the change interrupts the link',
     places: [near, far].flatMap(({ config, own }) => linesOf(config, own.line)),
     closes: { ports: [view.near] },
-  };
-}
-
-function pairNumbers({ index, sources, near, far, view }: Cable): SettingFinding | undefined {
-  const [lag, pair] = [view.nearPort?.lag, index.device(view.far.device)?.mlag];
-  if (far?.config.pair === undefined || lag === undefined || pair === undefined) return undefined;
-  const second = index
-    .linksOf(view.near.device)
-    .find(
-      ({ nearPort, far: { device } }) =>
-        nearPort?.lag === lag && device > view.far.device && index.device(device)?.mlag === pair,
-    );
-  const other = second && settingsAt(sources, second.far);
-  if (other === undefined || second?.farPort?.lag === view.farPort?.lag) return undefined;
-  const texts = [far, other].map(({ name, logical }) => `${name} has ${logical.pairId ?? "none"}`);
-  return {
-    ...warning,
-    rule: "channel",
-    subjects: [far.name, other.name, near.name],
-    message: `${near.name} leads to both switches of a pair, but their vPC or MLAG numbers do not match (${texts.join(", ")}): the links do not form one channel`,
-    advice: "use the same number on both switches",
-    places: [far, other].flatMap(({ config, logical }) => linesOf(config, logical.line)),
   };
 }
 

@@ -1,6 +1,6 @@
-/** Finds routers that disagree about a gateway, and gateways that are turned off. */
-import { bareAddress, isInSubnet, networkOf } from "@trunkline/fabric";
-import type { FabricIndex, Gateway } from "@trunkline/fabric";
+/** Finds gateways that are in the wrong subnet or VLAN, or turned off. */
+import { isInSubnet, networkOf } from "@trunkline/fabric";
+import type { FabricIndex } from "@trunkline/fabric";
 import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
 import { grouped, listText } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
@@ -12,10 +12,7 @@ const base = { ...warning, rule: "gateway-settings" } as const;
 export function gatewayFindings(index: FabricIndex, sources: ReportSources): readonly SettingFinding[] {
   const configs = [...(sources.switches?.configs.values() ?? [])];
   return [
-    ...index.fabric.segments.flatMap(({ name }) => unequalGroups(index, sources, name)),
-    ...unequalSvis(index, configs),
     ...splitSubnets(index, configs),
-    ...unequalAnycastMacs(configs),
     ...configs.flatMap((config) =>
       [...config.interfaces.values()].flatMap((port) =>
         port.isShutDown === true
@@ -24,104 +21,6 @@ export function gatewayFindings(index: FabricIndex, sources: ReportSources): rea
       ),
     ),
   ];
-}
-
-function unequalGroups(index: FabricIndex, { places }: ReportSources, segment: string): readonly SettingFinding[] {
-  const groups = index.gatewaysIn(segment).filter(({ group }) => group !== undefined);
-  const routersOf = ({ members }: Gateway): readonly string[] => members.map(({ device }) => device);
-  const text = (one: Gateway): string =>
-    `${one.kind.toUpperCase()} group ${one.group} with ${one.address} on ${listText(routersOf(one))}`;
-  const areRivals = (one: Gateway, other: Gateway): boolean => {
-    const [[router = ""], [otherRouter = ""]] = [routersOf(one), routersOf(other)];
-    // Sites may keep their own groups on purpose.
-    if (index.siteOf(router) !== index.siteOf(otherRouter) || routersOf(one).includes(otherRouter)) return false;
-    const shareSubnet = index
-      .segment(segment)
-      ?.subnets.some((subnet) => [one, other].every(({ members }) => isInSubnet(members[0]?.address ?? "", subnet)));
-    return (
-      one.address === other.address || (shareSubnet === true && one.kind === other.kind && one.group === other.group)
-    );
-  };
-  return groups.flatMap((one, at) =>
-    groups
-      .slice(at + 1)
-      .filter((other) => areRivals(one, other))
-      .map((other): SettingFinding => ({
-        ...base,
-        subjects: [...routersOf(one), ...routersOf(other), segment],
-        message: `${segment} has ${text(one)}, but ${text(other)}: the routers do not back each other up`,
-        advice: "use the same group and address on all routers of the gateway",
-        places: [one, other].flatMap((gateway) =>
-          routersOf(gateway).flatMap((router) => places.get(router)?.gateways.get(gateway.name) ?? []),
-        ),
-        explains: ({ rule, message }) =>
-          (rule === "duplicate" || rule === "addressing") && [one, other].some(({ name }) => message.includes(name)),
-      })),
-  );
-}
-
-/** Compares the SVIs that serve one broadcast domain for certain: in one VNI, or in one VLAN of a pair. */
-function unequalSvis(index: FabricIndex, configs: readonly SwitchConfig[]): readonly SettingFinding[] {
-  const svis = configs.flatMap((config) =>
-    [...config.interfaces.values()].flatMap((svi) => {
-      if (svi.role !== "svi" || svi.isShutDown === true) return [];
-      const anycast = svi.gateways.flatMap(({ kind, address }) => (kind === "anycast" ? (address ?? []) : []));
-      const [vni, pair] = [config.vlans.get(svi.vlan ?? 0)?.vni, index.device(config.name)?.mlag];
-      // Hellos have their own rules.
-      if (svi.gateways.length > anycast.length) return [];
-      const isAnycast = anycast.length > 0;
-      const scope = isAnycast && vni !== undefined ? vni : pair && `${pair} ${svi.vlan} ${isAnycast}`;
-      const values = isAnycast
-        ? anycast.map(bareAddress)
-        : svi.addresses.flatMap((address) => networkOf(address) ?? []);
-      return scope === undefined || values.length === 0 ? [] : [{ config, svi, scope, isAnycast, values }];
-    }),
-  );
-  return [...grouped(svis, ({ scope }) => scope).values()].flatMap(([first, ...others]): readonly SettingFinding[] => {
-    const other = others.find(({ values }) => !values.some((value) => first?.values.includes(value)));
-    if (first === undefined || other === undefined) return [];
-    const texts = [first, other].map(
-      ({ config, svi, values }) => `${listText(values)} at ${svi.name} of ${config.name}`,
-    );
-    return [
-      {
-        ...base,
-        // The switches of a pair may use one VLAN number for two separate uplinks.
-        certainty: first.isAnycast ? "yes" : "unknown",
-        subjects: [first.config.name, other.config.name],
-        message: first.isAnycast
-          ? `the anycast gateway is ${texts.join(", but ")}: only one of these switches has the gateway of a VM`
-          : `the switches of a pair have different subnets in one VLAN: ${texts.join(", but ")}`,
-        advice: "correct one of the addresses",
-        places: [first, other].flatMap(({ config, svi }) => linesOf(config, svi.line)),
-      },
-    ];
-  });
-}
-
-/** Uncertain, because EVPN can let each switch accept the gateway addresses that the others advertise. */
-function unequalAnycastMacs(configs: readonly SwitchConfig[]): readonly SettingFinding[] {
-  const members = configs.flatMap((config) =>
-    [...config.interfaces.values()].flatMap(({ vlan = 0, gateways, isShutDown, line }) => {
-      const gateway = isShutDown === true ? undefined : gateways.find(({ kind }) => kind === "anycast");
-      const [mac, vni] = [gateway && (gateway.mac ?? config.anycastMac), config.vlans.get(vlan)?.vni];
-      return mac === undefined || vni === undefined ? [] : [{ config, mac, vni, line }];
-    }),
-  );
-  return [...grouped(members, ({ vni }) => vni).values()].flatMap(([first, ...others]): readonly SettingFinding[] => {
-    const other = others.find(({ mac }) => mac !== first?.mac);
-    if (first === undefined || other === undefined) return [];
-    return [
-      {
-        ...base,
-        certainty: "unknown",
-        subjects: [first.config.name, other.config.name],
-        message: `the anycast gateway has the MAC address ${first.mac} on ${first.config.name}, but ${other.mac} on ${other.config.name}: a migrated VM keeps sending to the old one`,
-        advice: "use one MAC address on all switches",
-        places: [first, other].flatMap(({ config, line }) => linesOf(config, line)),
-      },
-    ];
-  });
 }
 
 /** Finds a subnet that two switches with a trunk between them have in different VLANs. */

@@ -1,11 +1,13 @@
 /** A fault in a setting that a fabric does not describe, such as port security or the mode of a channel. */
 import type { FabricEnd, Finding, FindingRule } from "@trunkline/fabric";
-import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
+import type { InterfaceConfig, LeafFault, SwitchConfig } from "@trunkline/importers";
 import type { ReportSources, SourcePlace } from "../data/sources.ts";
 
 export type ProblemRule =
   | FindingRule
   | "teaming"
+  | "vxlan"
+  | "pair-settings"
   | "port-guard"
   | "channel"
   | "port-mode"
@@ -23,6 +25,8 @@ export interface SettingFinding extends Omit<Finding, "rule"> {
   readonly cause?: string;
   /** The setting may be intended, so it is reported only together with an effect. */
   readonly needsEffect?: true;
+  /** The fault of a tunnel that `typed` must remove. */
+  readonly tunnel?: LeafFault;
   readonly typed?: TypedCommands;
 }
 

@@ -15,20 +15,20 @@ export function vlanFindings(index: FabricIndex, { switches }: ReportSources): r
 }
 
 function suspended(index: FabricIndex, config: SwitchConfig): readonly SettingFinding[] {
-  return [...config.suspendedVlans].map(([vlan, { line, remedy }]) => ({
+  return [...config.suspendedVlans].map(([vlan, { line, file = config.file, remedy }]) => ({
     ...warning,
     rule: "undefined-vlan",
     subjects: [config.name],
     message: `VLAN ${vlan} is ${remedy === "no shutdown" ? "shut down" : "suspended"} on ${config.name}, so the switch drops its frames`,
     advice: "find out why, then turn the VLAN on",
-    places: linesOf(config, line),
+    places: [{ file, line }],
     needsEffect: true,
     explains: ({ rule, subjects, message }) => {
       const [segment, ...others] = subjects.flatMap((subject) => index.segment(subject) ?? []);
       const isAbout = rule === "undefined-vlan" || message.includes("VLAN database");
       return isAbout && subjects.includes(config.name) && segment?.vlan === vlan && others.length === 0;
     },
-    typed: { device: config.name, lines: [`vlan ${vlan}`, ` ${remedy}`] },
+    typed: config.usesVtp === true ? undefined : { device: config.name, lines: [`vlan ${vlan}`, ` ${remedy}`] },
   }));
 }
 

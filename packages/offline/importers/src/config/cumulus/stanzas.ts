@@ -11,6 +11,8 @@ export interface Attribute {
   readonly key: string;
   readonly value: string;
   readonly line: number;
+  /** Set for a line of a separate frr.conf. */
+  readonly file?: string;
 }
 
 export interface Stanza {
@@ -21,26 +23,51 @@ export interface Stanza {
 /** Name of the stanza with the settings of the whole switch. No interface can have this name. */
 export const system = " system";
 
+export const all = (stanza: Stanza | undefined, key: string): readonly Attribute[] =>
+  stanza?.attributes.filter((attribute) => attribute.key === key) ?? [];
+export const last = (stanza: Stanza | undefined, key: string): Attribute | undefined =>
+  stanza?.attributes.findLast((attribute) => attribute.key === key);
+
+/** The configuration of FRRouting that was saved beside /etc/network/interfaces. */
+export interface RoutingFile {
+  readonly name: string;
+  readonly lines: readonly Line[];
+}
+
 type Add = (name: string, line: number, key?: string, value?: string) => void;
 
-export function stanzasOf(syntax: CumulusSyntax, file: string, lines: readonly Line[]): ReadonlyMap<string, Stanza> {
+export function stanzasOf(
+  syntax: CumulusSyntax,
+  file: string,
+  lines: readonly Line[],
+  routing?: RoutingFile,
+): ReadonlyMap<string, Stanza> {
   const stanzas = new Map<string, Stanza>();
   const add: Add = (name, line, key, value = "") => {
     refuseManyInterfaces(stanzas.size, file);
     const stanza = remembered(stanzas, name, () => ({ line, attributes: [] }));
     if (key !== undefined) stanza.attributes.push({ key, value, line });
   };
-  if (syntax === "interfaces") readInterfacesFile(lines, add);
-  else
+  if (syntax === "interfaces") {
+    readInterfacesFile(lines, add);
+    readFrr(routing?.lines ?? lines, (name, line, key, value = "") => {
+      add(name, line);
+      if (key !== undefined) stanzas.get(name)?.attributes.push({ key, value, line, file: routing?.name });
+    });
+  } else
     for (const { text, number } of syntax === "nvue-yaml" ? commandsOfYaml(lines) : lines) {
       const [, tool, verb, rest = ""] =
         /^(?:sudo )?(net|nv) (add|del|set|unset) (.*)$/.exec(text.replaceAll(/ +/g, " ")) ?? [];
       if (verb === "del" || verb === "unset") {
         const names = /^(?:interface|bond) (\S+) .*(?:bridge|bond)/.exec(rest)?.[1];
+        if (/\b(?:vxlan|evpn|vni)\b/.test(rest)) add(system, number, "evpn-unread");
         const removed = / bridge (?:vids|domain \S+ vlan) ([\d,-]+)$/.exec(rest)?.[1];
         for (const name of expanded(names ?? ""))
           add(name, number, removed === undefined ? "bridge-unread" : "bridge-vids-removed", removed);
-      } else if (tool !== undefined) (tool === "net" ? readNclu : readNvue)(rest, number, add);
+      } else if (tool !== undefined) {
+        (tool === "net" ? readNclu : readNvue)(rest, number, add);
+        apply(evpnRules, [system], rest, number, add);
+      }
     }
   return stanzas;
 }
@@ -76,12 +103,44 @@ function readInterfacesFile(lines: readonly Line[], add: Add): void {
       name = words[0];
       if (name !== undefined) add(name, number);
     } else if (key === "hostname") add(system, number, key, words[0]);
-    else if (key === "router") add(system, number, "protocol", words[0]);
-    else if (text.startsWith("ip route ")) add(system, number, "route", words.slice(1).join(" "));
+    else if (key === "router") {
+      add(system, number, "protocol", words[0]);
+      name = undefined;
+    } else if (text.startsWith("ip route ")) add(system, number, "route", words.slice(1).join(" "));
     else if (/^(?:auto|frr|interface|source)$/.test(key)) name = undefined;
     else if (name !== undefined && !key.startsWith("#")) add(name, number, key.replaceAll("_", "-"), words.join(" "));
   }
 }
+
+/** Puts the lines of FRRouting into the words of NCLU. */
+function readFrr(lines: readonly Line[], add: Add): void {
+  let [scope, isInVrf] = ["", false];
+  for (const { text, number } of lines) {
+    if (text.startsWith("router ")) isInVrf = text.includes(" vrf ");
+    if (/^(?:router|vrf|address-family|exit-address-family)\b/.test(text))
+      scope = text.startsWith("vrf ") ? text : text.endsWith(" evpn") && !isInVrf ? "bgp evpn" : "";
+    if (scope.startsWith("bgp") && /^(?:vni \d+$|exit-vni|neighbor |advertise-all)/.test(text))
+      scope = text.startsWith("vni") ? `bgp evpn ${text}` : "bgp evpn";
+    apply(evpnRules, [system], `${scope} ${text}`.replace(/^ router bgp/, "bgp autonomous-system"), number, add);
+  }
+}
+
+const evpnRules: Rules = [
+  [/^(?:vrf default )?(?:router )?bgp autonomous-system (\S+)$/, "asn"],
+  [/^bgp (?:l2vpn )?evpn advertise-all-vni|^evpn (?:enable on|state enabled)/, "evpn"],
+  [
+    /^bgp (?:l2vpn )?evpn neighbor \S+ activate|^vrf default router bgp (?:neighbor|peer-group) .* l2vpn-evpn (?:enable on|state enabled)/,
+    "evpn-neighbour",
+  ],
+  [/^(?:bgp (?:l2vpn )?)?evpn vni (\d+ route-target .*)/, "vni-target"],
+  [
+    /^bgp (?:l2vpn )?evpn (?:neighbor \S+ route-map|autort|flooding disable)|l2vpn-evpn policy \S+ route-map|^nve vxlan (?:port (?!4789)|(?:flooding )?(?:enable off|state disabled))/,
+    "evpn-unread",
+  ],
+  [/^vrf \S+ (?:evpn )?vni (\d+)/, "routed-vni"],
+  [/^bridge domain \S+ vlan \d+ vni (\d+ flooding (?:head|multicast).*)/, "vni-flooding"],
+  [/^nve vxlan flooding (.*)/, "flooding"],
+];
 
 /** The first matching rule gives the attribute. Its first group is the value. */
 type Rules = readonly (readonly [RegExp, string])[];
@@ -110,6 +169,9 @@ const ncluRules: Rules = [
   [/^ip address-virtual (.*)/, "address-virtual"],
   [/^vxlan id (.*)/, "vxlan-id"],
   [/^vxlan local-tunnelip (.*)/, "vxlan-local-tunnelip"],
+  [/^vxlan remoteip (.*)/, "vxlan-remoteip"],
+  [/^vxlan mcastgrp (.*)/, "vxlan-mcastgrp"],
+  [/^vxrd-src-ip /, "vxrd-src-ip"],
   [/^link down$/, "link-down"],
   [/^link speed (.*)/, "link-speed"],
   [/^stp treeprio (.*)/, "mstpctl-treeprio"],
@@ -118,6 +180,10 @@ const ncluRules: Rules = [
   [/^mtu (.*)/, "mtu"],
   [/^vrf (.*)/, "vrf"],
   [/^vrrp (.*)/, "vrrp"],
+  [
+    /^(?!$|(?:stp|bond|clag|link|evpn|ip|ipv6|ospf6?|pim|igmp|ptp|lldp|breakout|storm-control|hwaddress|vlan-aware|vlan-id|vlan-raw-device|mcsnoop|ageing|bridge (?:learning|arp-nd-suppress))\b)/,
+    "unread",
+  ],
 ];
 
 function readNclu(text: string, line: number, add: Add): void {
@@ -146,7 +212,6 @@ const ncluSystemRules: Rules = [
   [/^hostname (\S+)/, "hostname"],
   [/^(bgp|ospf) /, "protocol"],
   [/^routing route (.*)/, "route"],
-  [/^vrf \S+ vni /, "routed-vni"],
   [/^snmp-server system-location (.*)/, "location"],
 ];
 
@@ -170,19 +235,23 @@ const nvueRules: Rules = [
   [/^link state down/, "link-down"],
   [/^description (.*)/, "alias"],
   [/^vlan (\d+)$/, "vlan-id"],
+  [
+    /^(?!$|(?:type|bond|link|evpn|ip|ipv[46]|router|ptp|lldp|qos|storm-control|telemetry|sflow|base-interface)\b|bridge domain \S+(?:$| stp| learning))/,
+    "unread",
+  ],
 ];
 
 const nvueBridgeRules: Rules = [
   [/^vlan (\S+)/, "bridge-vids"],
   [/^untagged (.*)/, "bridge-pvid"],
   [/^stp priority (.*)/, "mstpctl-treeprio"],
+  [/^vlan-vni-offset (?!0$)/, "unread"],
   [/^encap (.*)/, "bridge-vlan-protocol"],
 ];
 
 const nvueSystemRules: Rules = [
   [/^system hostname (\S+)/, "hostname"],
   [/^(?:vrf \S+ )?router (bgp|ospf) /, "protocol"],
-  [/^vrf \S+ evpn vni /, "routed-vni"],
   [/^nve vxlan source address (.*)/, "vxlan-local-tunnelip"],
   [/^nve vxlan mlag shared-address (.*)/, "clagd-vxlan-anycast-ip"],
   [/^(?:service|system) snmp-server system-location (.*)/, "location"],
@@ -199,7 +268,7 @@ function readNvue(text: string, line: number, add: Add): void {
   } else if (kind !== undefined) {
     add(list, line, "bridge-vlan-aware", "yes");
     apply(nvueBridgeRules, [list], rest, line, add);
-    const [, vlan, vni] = /^vlan (\d+) vni (\d+)/.exec(rest) ?? [];
+    const [, vlan, vni] = /^vlan (\S+) vni (\d+|auto)/.exec(rest) ?? [];
     if (vni !== undefined) add(list, line, "bridge-vlan-vni-map", `${vlan}=${vni}`);
   } else if (text.startsWith("mlag ")) {
     // NVUE adds the peer link to the bridge.

@@ -29,6 +29,27 @@ export function blocksOf(lines: readonly Line[]): readonly Block[] {
   return blocks;
 }
 
+/** Groups the lines of a block under their inner heads. Lines before the first head are left out. */
+export function innerBlocks(
+  lines: readonly Line[],
+  isHead: (line: Line, open: Block | undefined) => boolean,
+): readonly Block[] {
+  const blocks: (Line & { children: Line[] })[] = [];
+  for (const line of lines)
+    if (isHead(line, blocks.at(-1))) blocks.push({ ...line, children: [] });
+    else blocks.at(-1)?.children.push(line);
+  return blocks;
+}
+
+export const lineIn = (lines: readonly Line[], pattern: RegExp): Line | undefined =>
+  lines.findLast(({ text }) => pattern.test(text));
+
+export const valueIn = (lines: readonly Line[], pattern: RegExp): string | undefined =>
+  pattern.exec(lineIn(lines, pattern)?.text ?? "")?.[1];
+
+export const childrenOf = (blocks: readonly Block[], head: RegExp): readonly Line[] =>
+  blocks.flatMap(({ text, children }) => (head.test(text) ? children : []));
+
 /** Abbreviations of typed commands. The reader marks a port as unknown if the rest of a `switchport` line is short too. */
 const abbreviations: readonly (readonly [RegExp, string])[] = [
   [/^int(?:er?|erf)? (?=[a-z].*\d)/i, "interface "],
@@ -54,7 +75,12 @@ const leaves = (head: string, text: string): boolean =>
 function isChild(block: Line, { indent, text }: Line, margin: number, isAfterSeparator: boolean): boolean {
   if (indent !== undefined && indent > margin) return !leaves(block.text, text);
   if (settings.some(([header, setting]) => header.test(block.text) && setting.test(text))) return true;
-  return indent === undefined && !isAfterSeparator && !topLevel.test(text);
+  if (indent !== undefined || isAfterSeparator) return false;
+  return (
+    !topLevel.test(text) ||
+    (/^(?:router bgp|evpn$|interface vxlan )/.test(block.text) &&
+      /^(?:vlan \d|template peer|route-map \S+ (?:in|out)$)/.test(text))
+  );
 }
 
 /** True for a log message or the rest of a wrapped line in the middle of an interface. It must not end the block. */
@@ -77,7 +103,7 @@ const portSetting =
   /^(?:no )?(?:switchport|channel-group|vlan (?:trunk|access)|lag|vpc|mlag|mtu|shutdown|routing|ip address|spanning-tree)\b/;
 
 const topLevel =
-  /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|vlt-domain|mlag conf|vsx$|router|route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
+  /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|vlt-domain|mlag conf|vsx$|evpn$|l2vpn evpn|router |route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
 
 /** Lines that belong to a block, and that the top level does not have. */
 const settings: readonly (readonly [RegExp, RegExp])[] = [

@@ -4,6 +4,7 @@ import { gatewayOf, isIpv4, wholeNumber } from "../switch-config.ts";
 import type { GatewayConfig, InterfaceConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
 import type { Line } from "../text/saved-lines.ts";
+import { gatewayRules, readStated } from "./stated-settings.ts";
 
 /** Returns the lines that are not about gateways. */
 export function readGateways(
@@ -21,6 +22,8 @@ export function readGateways(
       const gateway: GatewayConfig = /^(?:address-family )?ipv6/.test(setting)
         ? { kind, line: number }
         : gatewayOf(port, kind, Number(group), number);
+      if (protocol === "vrrpv3" || (platform === "ios" && setting === "address-family ipv4"))
+        readStated(gateway, gatewayRules, "version 3", number);
       open = /^(?:(?:address-family )?ipv[46])?$/.test(setting) ? { gateway, indent: indent ?? 0 } : undefined;
       if (open === undefined) applySetting(platform, gateway, `${no}${setting}`, number);
       return false;
@@ -35,11 +38,12 @@ export function readGateways(
   const mac = lines
     .map(({ text }) => /^active-gateway ip .*?mac (\S+)/.exec(text)?.[1])
     .find((text) => text !== undefined);
-  const isVersion2 = lines.some(({ text }) => /^(?:standby|hsrp) version 2$/.test(text));
+  const version2 = lines.find(({ text }) => /^(?:standby|hsrp) version 2$/.test(text));
   for (const gateway of port.gateways) {
     if (gateway.kind === "anycast" && mac !== undefined) gateway.mac ??= macText(mac);
-    if (gateway.kind === "hsrp" && isVersion2)
-      gateway.mac ??= macText(`00000c9ff${(gateway.group ?? 0).toString(16).padStart(3, "0")}`);
+    if (gateway.kind !== "hsrp" || version2 === undefined) continue;
+    readStated(gateway, gatewayRules, "version 2", version2.number);
+    gateway.mac ??= macText(`00000c9ff${(gateway.group ?? 0).toString(16).padStart(3, "0")}`);
   }
   return others;
 }
@@ -47,6 +51,7 @@ export function readGateways(
 const groupSetting = /^(?:no )?(?:ip \d|address |priority |preempt|timers |weighting |authentication )/;
 
 function applySetting(platform: IndentedPlatform, gateway: GatewayConfig, text: string, line: number): void {
+  readStated(gateway, gatewayRules, text, line);
   const [keyword, first, ...rest] = text.split(" ");
   switch (keyword) {
     case "ip":

@@ -1,18 +1,22 @@
 /** Reads a configuration of Cisco IOS, Cisco NX-OS, Arista EOS, Aruba AOS-CX or Dell OS10. */
 import { bareAddress, macText, parseVlan, parseVlans, vlanRange, vlansIn } from "@trunkline/fabric";
 import type { VlanBits } from "@trunkline/fabric";
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import { descriptionOf, emptyConfig, isIpv4, prefixedAddress, vlanOf, wholeNumber } from "../switch-config.ts";
 import type { InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
 import type { Line } from "../text/saved-lines.ts";
-import { blocksOf } from "./blocks.ts";
+import { blocksOf, valueIn } from "./blocks.ts";
 import type { Block } from "./blocks.ts";
 import { interfaceNames } from "./interface-names.ts";
 import { readInterfaces } from "./read-interfaces.ts";
 import { spanningTreeOf } from "./spanning-tree.ts";
 import { fromOs10 } from "./os10.ts";
 import { qosOf } from "./qos-lines.ts";
+import { bgpOf } from "./bgp-sessions.ts";
+import { readTunnel } from "./read-tunnel.ts";
+import { readSwitchStated } from "./stated-settings.ts";
+import { noteUnreadBlocks } from "./unread-lines.ts";
 
 export function readIndented(platform: IndentedPlatform, file: string, lines: readonly Line[]): SwitchConfig {
   const config = emptyConfig(platform, file, lines[0]?.number ?? 1);
@@ -33,7 +37,9 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
     readPair(config, block, find);
     readFilters(config, block);
   }
-  for (const block of vxlanBlocks(blocks)) readVxlan(config, block, find);
+  config.bgp = platform === "os10" ? undefined : bgpOf(platform, blocks);
+  readSwitchStated(config, blocks);
+  noteUnreadBlocks(config, blocks);
   const has = (pattern: RegExp): boolean => blocks.some(({ text }) => pattern.test(text));
   const isSwitch = [...config.interfaces.values()].some(({ vlans }) => vlans.kind !== "routed");
   if (platform === "ios") {
@@ -42,13 +48,9 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
     // VTP servers and clients keep VLANs up to 1005 in vlan.dat, and server is the default mode.
     const showsVlans =
       !has(/^vtp (?:mode|domain) /) && [...config.vlans.keys()].some((vlan) => vlan > 1 && vlan <= 1005);
-    if (!isLocal && !showsVlans && !readVlanTable(config, lines)) {
+    if (!isLocal && !showsVlans) {
       config.showsAllVlans = false;
-      if (isSwitch)
-        config.remarks.push({
-          line: config.line,
-          message: "may get its VLANs by VTP, so it is unknown which VLANs it defines",
-        });
+      config.usesVtp = isSwitch;
     }
     if (has(/^conf\w* t/))
       for (const { vlans, line } of config.interfaces.values())
@@ -62,23 +64,11 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   }
   if (platform === "eos" || (platform === "ios" && isSwitch))
     config.isRouting = has(/^ip routing/) || has(/^switch virtual domain/) || config.routingProtocols.size > 0;
+  readTunnel(config, platform, blocks);
   vlanOf(config, 1, config.line);
   const used = [...config.interfaces.values()].flatMap(({ role, vlan }) => (role === "svi" ? (vlan ?? []) : []));
   if (isSwitch) config.spanningTree = spanningTreeOf(platform, blocks, [...new Set([...config.vlans.keys(), ...used])]);
   return config;
-}
-
-/** RANCID saves the output of `show vlan` as comments. Returns false if there is no such table. */
-function readVlanTable(config: SwitchConfig, lines: readonly Line[]): boolean {
-  const rows = lines.flatMap(({ text, number }) => {
-    const [, id, name] = /^! ?VLAN: (\d+) +(\S.{0,127}?) +active\b/.exec(text) ?? [];
-    const vlan = parseVlan(id);
-    return vlan === undefined ? [] : [{ vlan, name, number }];
-  });
-  if (rows[0]?.vlan !== 1) return false;
-  for (const { vlan, name, number } of rows.slice(1)) vlanOf(config, vlan, number).name ??= name;
-  config.usesVtp = true;
-  return true;
 }
 
 /** Returns the VLANs of each trunk group. */
@@ -181,9 +171,6 @@ function readRoute(config: SwitchConfig, text: string, outerVrf: string | undefi
 
 type FindInterface = (name: string | undefined) => InterfaceConfig | undefined;
 
-const valueIn = (lines: readonly Line[], pattern: RegExp): string | undefined =>
-  lines.map(({ text }) => pattern.exec(text)?.[1]).findLast((value) => value !== undefined);
-
 function firstAddress(port: InterfaceConfig | undefined): string | undefined {
   const address = port?.addresses[0];
   return address === undefined ? undefined : bareAddress(address);
@@ -204,67 +191,6 @@ function readPair(config: SwitchConfig, { text, children }: Block, find: FindInt
       : undefined,
   };
 }
-
-const tunnelHead = /^interface (?:vxlan|nve) ?\d+$/i;
-
-/** Typed commands may enter the tunnel interface again, to add to it. */
-function vxlanBlocks(blocks: readonly Block[]): readonly Block[] {
-  const tunnels = grouped(
-    blocks.filter(({ text }) => tunnelHead.test(text)),
-    ({ text }) => /\d+$/.exec(text)?.[0],
-  );
-  return [
-    ...blocks.filter(({ text }) => text.startsWith("vlan configuration ")),
-    ...[...tunnels.values()].flatMap((parts) =>
-      parts.slice(0, 1).map((first) => ({ ...first, children: parts.flatMap(({ children }) => children) })),
-    ),
-  ];
-}
-
-function readVxlan(config: SwitchConfig, { text, children }: Block, find: FindInterface): void {
-  const setVni = (vlan: number | undefined, vni: number | undefined): void => {
-    const known = config.vlans.get(vlan ?? 0);
-    if (known !== undefined) known.vni = vni;
-  };
-  // IOS XE maps a VLAN under `vlan configuration`.
-  if (text.startsWith("vlan configuration "))
-    setVni(parseVlan(text.split(" ")[2]), wholeNumber(valueIn(children, /^member .*vni (\d+)/)));
-  const isShutDown = children.findLast((child) => /^(?:no )?shut(?:down)?$/.test(child.text))?.text.startsWith("shut");
-  if (!tunnelHead.test(text) || isShutDown === true) return;
-  const source = find(valueIn(children, /^(?:vxlan )?source-interface (.*)$/));
-  // The switches of a vPC share the secondary address of the loopback.
-  const shared = config.platform === "nx-os" ? source?.addresses[1] : undefined;
-  const address =
-    valueIn(children, /^source ip (\S+)$/) ?? (shared === undefined ? firstAddress(source) : bareAddress(shared));
-  const hasRoutedVni = children.some((child) =>
-    /^(?:vxlan vrf \S+ vni|vrf \S+$|member vni \d+ (?:associate-)?vrf)/.test(child.text),
-  );
-  config.vtep = {
-    address: isIpv4(address) ? address : undefined,
-    hasRoutedVni: hasRoutedVni || config.vtep?.hasRoutedVni,
-  };
-  if (config.platform === "nx-os") {
-    // A `vn-segment` is extended only if the NVE interface has it as a member.
-    const members = new Set(children.flatMap((child) => numbersIn(/^member vni (\S+)/.exec(child.text)?.[1] ?? "")));
-    for (const vlan of config.vlans.values()) if (!members.has(vlan.vni ?? 0)) vlan.vni = undefined;
-  }
-  let vni: number | undefined;
-  for (const child of children) {
-    const [, vlans, vnis = ""] = /^vxlan vlan (?:add )?(\S+) vni (\S+)$/.exec(child.text) ?? [];
-    const numbers = numbersIn(vnis);
-    for (const [at, vlan] of numbersIn(vlans ?? "").entries()) setVni(vlan, numbers[at]);
-    vni = wholeNumber(/^vni (\d+)$/.exec(child.text)?.[1]) ?? vni;
-    setVni(parseVlan(/^vlan (\d+)$/.exec(child.text)?.[1]), vni);
-  }
-}
-
-/** Expands `10,20-22` in the written order. */
-const numbersIn = (list: string): readonly number[] =>
-  list.split(",", 4094).flatMap((part) => {
-    const [first, last = first] = part.split("-").map(wholeNumber);
-    if (first === undefined || last === undefined) return [];
-    return Array.from({ length: Math.min(last - first + 1, 4094) }, (_, at) => first + at);
-  });
 
 function readFilters({ filters }: SwitchConfig, { text, children, number: line }: Block): void {
   if (text.startsWith("otv-isis ") && children.some((child) => child.text.startsWith("redistribute filter ")))

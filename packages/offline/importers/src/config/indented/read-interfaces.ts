@@ -1,6 +1,7 @@
 /** Reads the `interface` blocks of IOS, NX-OS, EOS and AOS-CX, and applies the defaults of the platform. */
 import { allVlans, parseVlan, parseVlans, vlanRange } from "@trunkline/fabric";
 import type { VlanBits } from "@trunkline/fabric";
+import { append } from "@trunkline/model";
 import { descriptionOf, interfaceOf, markUnread, prefixedAddress, speedOf, wholeNumber } from "../switch-config.ts";
 import type { ConfiguredVlans, InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
@@ -11,6 +12,8 @@ import { interfaceNames, lagName, roleOf, speedByName } from "./interface-names.
 import { readSwitchport } from "./switchport.ts";
 import type { Switchport } from "./switchport.ts";
 import { applyGuardDefaults, readFeature } from "./port-features.ts";
+import { portRules, readStated } from "./stated-settings.ts";
+import { isHarmlessAtPort, noteUnreadPort } from "./unread-lines.ts";
 
 /** @param trunkGroups the VLANs of each EOS trunk group. */
 export function readInterfaces(
@@ -25,6 +28,7 @@ export function readInterfaces(
       return name === undefined ? [] : [[name, children] as const];
     }),
   );
+  const unread = new Map<InterfaceConfig, Line[]>();
   const switchports = new Map<InterfaceConfig, Switchport>();
   for (const { text, number, children } of blocks) {
     if (!text.startsWith("interface ")) continue;
@@ -45,12 +49,19 @@ export function readInterfaces(
         Object.assign(port, { pairId: name, commandName: `lag ${name.slice(3)} multi-chassis` });
       for (const line of readGateways(platform, port, withProfiles(children, profiles, port, switchport))) {
         readFeature(port, line);
-        if (!readSetting(platform, port, switchport, line)) readSwitchport(switchport, line);
+        if (port.role === "lag" || port.role === "svi") readStated(port, portRules, line.text, line.number);
+        if (
+          !readSetting(platform, port, switchport, line) &&
+          !readSwitchport(switchport, line) &&
+          !isHarmlessAtPort(line.text)
+        )
+          append(unread, port, line);
       }
     }
   }
   const defaults = defaultsOf(platform, blocks, switchports);
   for (const [port, switchport] of switchports) finish(port, switchport, defaults, trunkGroups);
+  for (const [port, lines] of unread) noteUnreadPort(config, port, lines);
   doubtDefaultPorts(config);
   applyGuardDefaults(config, blocks);
   for (const port of config.interfaces.values()) {
@@ -132,6 +143,7 @@ function readSetting(platform: IndentedPlatform, port: InterfaceConfig, switchpo
     port.role = "internal";
   else if (/^(?:ip|mac) (?:port )?access-group \S+(?: in)?$|^apply access-list (?:ip|mac) \S+ in$/.test(text)) {
     const kind = keyword === "apply" ? second : keyword;
+    port.accessListLine = number;
     port.accessLists = {
       ...port.accessLists,
       [kind === "ip" ? "ip" : "mac"]: first === "access-group" ? second : third,

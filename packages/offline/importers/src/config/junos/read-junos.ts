@@ -18,6 +18,9 @@ import type { InterfaceConfig, InterfaceRole, SwitchConfig } from "../switch-con
 import type { Line } from "../text/saved-lines.ts";
 import { statementsOf } from "./statements.ts";
 import type { Statement } from "./statements.ts";
+import { junosBgp } from "./junos-sessions.ts";
+import { junosTunnel } from "./junos-tunnel.ts";
+import { unreadStatements } from "./unread-statements.ts";
 
 export function readJunos(file: string, lines: readonly Line[]): SwitchConfig {
   const config = emptyConfig("junos", file, lines[0]?.number ?? 1);
@@ -31,6 +34,9 @@ export function readJunos(file: string, lines: readonly Line[]): SwitchConfig {
     if (keyword === "interfaces" && name !== undefined) append(byInterface, name, { words, line });
   for (const [name, own] of byInterface) readInterface(config, name, own, vlans);
   for (const statement of statements) readGlobal(config, statement);
+  config.bgp = junosBgp(statements);
+  config.tunnel = junosTunnel(statements);
+  for (const line of unreadStatements(config, statements, vlans.byName)) config.unreadLines.push(line);
   return config;
 }
 
@@ -106,6 +112,8 @@ function readInterface(config: SwitchConfig, name: string, statements: readonly 
     else if (keyword === "speed") port.speedBps = speedOf(first);
     else if (keyword === "mtu") Object.assign(port, { mtu: Number(first) - ethernetHeaderBytes, mtuLine: line });
     else if (keyword === "esi" && /^[\da-f:]{20,}$/i.test(first)) port.ethernetSegment = first;
+    else if (text.startsWith("aggregated-ether-options lacp system-id "))
+      port.stated = { systemMac: { value: macText(rest[1] ?? "") ?? "invalid", line } };
     else {
       port.parent = /^\w+-options (?:802\.3ad|redundant-parent) ((?:ae|reth)\d+)$/.exec(text)?.[1] ?? port.parent;
       port.pairId = /^aggregated-ether-options mc-ae mc-ae-id (\d+)$/.exec(text)?.[1] ?? port.pairId;
@@ -134,6 +142,9 @@ function readUnit(unit: InterfaceConfig, statements: readonly Statement[]): void
     else if (keyword === "vlan-tags" && first === "outer") unit.vlan = parseVlan(second?.replace(/^0x8100\./, ""));
     else if (keyword === "disable") unit.isShutDown = true;
     else if (keyword === "description") unit.description ??= descriptionOf(first);
+    else if (first === "inet" && second === "mtu")
+      unit.stated = { ...unit.stated, mtu: { value: String(Number(written)), line } };
+    else if (keyword === "mac") unit.stated = { ...unit.stated, mac: { value: macText(first) ?? "invalid", line } };
     else if (keyword === "virtual-gateway-v4-mac") mac = macText(first);
     const address =
       keyword === "family" && second === "address" ? prefixedAddress(written, "255.255.255.255") : undefined;
@@ -146,6 +157,8 @@ function readUnit(unit: InterfaceConfig, statements: readonly Statement[]): void
     const gateway = gatewayOf(unit, "vrrp", group, line);
     if (groupSetting === "virtual-address" && isIpv4(groupValue)) gateway.address ??= groupValue;
     else if (groupSetting === "priority") gateway.priority = wholeNumber(groupValue);
+    else if (groupSetting === "advertise-interval")
+      gateway.stated = { interval: { value: String(Number(groupValue)), line } };
     else if (groupSetting === "no-preempt") gateway.preempts = false;
   }
   for (const gateway of unit.gateways) if (gateway.kind === "anycast") gateway.mac = mac;

@@ -9,7 +9,6 @@ import type { Cabling } from "./cabling.ts";
 import type { Attachment } from "./segments.ts";
 import { isShutDown } from "./switches.ts";
 import type { Switch, SwitchPort } from "./switches.ts";
-import { vtepOf } from "./vxlan.ts";
 import type { Overlay } from "./vxlan.ts";
 
 export interface DeviceContext {
@@ -100,7 +99,7 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
       } as const),
     );
   }
-  const { vtep, uncertainVlans } = vtepOf(config, context.overlay);
+  const { vtep, uncertainVlans } = context.overlay.vtepOf(owner);
   if (uncertainVlans.length > 0)
     ports.push({ name: "vxlan", vlans: { kind: "trunk", trunks: uncertainVlans }, hasUnknownCable: true });
   const isSwitch =

@@ -6,6 +6,8 @@ import type { FileContent } from "../read-files.ts";
 import type { CsvTable } from "../tables/csv-tables.ts";
 import type { StatedNeighbour } from "./cabling.ts";
 import type { Switch, SwitchNames, SwitchPort } from "./switches.ts";
+import { applyVlanTable } from "../tables/vlan-tables.ts";
+import type { VlanRow } from "../tables/vlan-tables.ts";
 
 export interface SavedFacts {
   /** Rows of CSV files come first. */
@@ -19,12 +21,19 @@ export interface SavedFacts {
 export function savedFacts(contents: readonly FileContent[], names: SwitchNames, notes: NoteList): SavedFacts {
   const facts: SavedFacts = { neighbours: [], macs: new Map(), sites: new Map(), uses: new Map() };
   for (const { name, csv } of contents) if (csv !== undefined) addCsv(facts, name, csv, names, notes);
+  const vlanTables = new Map<Switch, readonly [string, readonly VlanRow[]]>();
   for (const { name, tables } of contents)
-    for (const { host, neighbours, macs } of tables) {
+    for (const { host: prompted, config, neighbours, macs, vlans } of tables) {
+      const host = config?.name ?? prompted;
       const owner =
         host === undefined
           ? names
-              .mentionedIn(name.replaceAll(/-(?=sh|cdp|lldp|mac|neigh)|(?<=cdp|lldp|mac|neighbou?rs?|detail)-/gi, " "))
+              .mentionedIn(
+                name.replaceAll(
+                  /-(?=sh|cdp|lldp|mac|neigh|vlan)|(?<=vlans?|brief|cdp|lldp|mac|neighbou?rs?|detail)-/gi,
+                  " ",
+                ),
+              )
               .at(-1)?.named
           : names.named(host);
       if (owner === undefined) {
@@ -35,7 +44,12 @@ export function savedFacts(contents: readonly FileContent[], names: SwitchNames,
         facts.uses.set(name, facts.uses.get(name) ?? { name, kind: "unused", why });
         continue;
       }
-      facts.uses.set(name, { name, kind: neighbours.length > 0 ? "neighbours" : "mac-table", device: owner.name });
+      facts.uses.set(name, {
+        name,
+        kind: neighbours.length > 0 ? "neighbours" : macs.length > 0 ? "mac-table" : "vlan-table",
+        device: owner.name,
+      });
+      if (vlans.length > 0 && (config ?? owner.config) === owner.config) vlanTables.set(owner, [name, vlans]);
       for (const { localPort, line, ...neighbour } of neighbours) {
         const [port, ...others] = owner.portsNamed(localPort);
         if (port !== undefined && others.length === 0)
@@ -45,6 +59,7 @@ export function savedFacts(contents: readonly FileContent[], names: SwitchNames,
         for (const port of ports.map((word) => owner.portsNamed(word)).findLast(({ length }) => length > 0) ?? [])
           append(facts.macs, port, mac);
     }
+  for (const [{ config }, table] of vlanTables) applyVlanTable(config, ...table);
   return facts;
 }
 

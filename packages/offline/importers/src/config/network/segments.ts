@@ -3,7 +3,7 @@
  * VLAN number from the top of the range, like the internal VLAN of a routed port.
  */
 import { hasVlan, isInSubnet, networkOf, segmentName, vlanMax, vlanRange, vlansIn } from "@trunkline/fabric";
-import type { NoteList, Segment } from "@trunkline/fabric";
+import type { Segment } from "@trunkline/fabric";
 import { append, defined, grouped, remembered } from "@trunkline/model";
 import type { InterfaceConfig } from "../switch-config.ts";
 import type { Cabling } from "./cabling.ts";
@@ -31,13 +31,7 @@ interface Addressed {
   readonly subnets: readonly string[];
 }
 
-export function segmentTable(
-  switches: readonly Switch[],
-  peers: Peers,
-  sites: Sites,
-  cabling: Cabling,
-  notes: NoteList,
-): SegmentTable {
+export function segmentTable(switches: readonly Switch[], peers: Peers, sites: Sites, cabling: Cabling): SegmentTable {
   const addressed = addressedInterfaces(switches, peers);
   const vlans = vlanNumbers(switches, addressed, cabling);
   const users = new Map<number, Switch[]>();
@@ -75,14 +69,6 @@ export function segmentTable(
       });
       segments.push(segment);
       for (const { owner, config } of own) attachments.push({ owner, config, segment });
-      for (const { name: device, config } of owners) {
-        const setting = config.vlans.get(vlan);
-        if (vni !== undefined && config.vtep !== undefined && setting !== undefined && setting.vni !== vni)
-          notes.add(
-            `${config.file}:${setting.line}`,
-            `${device} does not map VLAN ${vlan} to VNI ${vni} as other switches do`,
-          );
-      }
     }
   }
   return { segments, attachments, unplaced: addressed.filter((one) => !vlans.has(one)) };

@@ -1,58 +1,214 @@
-/** Decides which VLANs the VXLAN tunnel endpoints extend, and for which of them the other end is unknown. */
-import { disjointSets } from "@trunkline/fabric";
+/** Decides which VLANs each VXLAN tunnel endpoint exchanges with which others, and for which of them that is unknown. */
+import { disjointSets, hasVlan, vlanRange } from "@trunkline/fabric";
 import type { Device, Segment } from "@trunkline/fabric";
-import { defined, grouped } from "@trunkline/model";
-import type { SwitchConfig } from "../switch-config.ts";
+import { append, defined, grouped, remembered } from "@trunkline/model";
+import type { LeafFault, TunnelFaults } from "../config-import.ts";
+import type { SwitchConfig, UnreadLine } from "../switch-config.ts";
+import type { Remark } from "../tunnel-config.ts";
 import type { Cabling } from "./cabling.ts";
+import { speakersOf } from "./evpn-speakers.ts";
+import type { Speaker } from "./evpn-speakers.ts";
+import type { Peers } from "./pairs.ts";
+import type { Sites } from "./sites.ts";
 import type { Switch } from "./switches.ts";
+import { mappingFault } from "./tunnel-faults.ts";
+import type { Leaf } from "./tunnel-faults.ts";
+import { islandsOf } from "./vni-islands.ts";
 
 export interface Overlay {
-  /** True if the known links connect all tunnel endpoints. */
-  readonly isJoined: boolean;
-  readonly segmentsByVni: ReadonlyMap<number | undefined, readonly Segment[]>;
-  readonly extendedVlans: ReadonlySet<number>;
+  readonly vtepOf: (owner: Switch) => { readonly vtep: Device["vtep"]; readonly uncertainVlans: readonly number[] };
+  readonly doubtsOf: (owner: Switch) => readonly UnreadLine[];
+  readonly faults: TunnelFaults;
 }
 
-export function overlayOf(switches: readonly Switch[], segments: readonly Segment[], cabling: Cabling): Overlay {
+/** The state of one segment on its leaves. */
+interface Stretch {
+  readonly leaves: ReadonlyMap<Switch, Leaf>;
+  /** 0 is the main island. */
+  readonly islandOf: ReadonlyMap<Switch, number>;
+  readonly faultsOf: (owner: Switch) => readonly LeafFault[];
+}
+
+export function overlayOf(
+  switches: readonly Switch[],
+  segments: readonly Segment[],
+  cabling: Cabling,
+  sites: Sites,
+  peers: Peers,
+): Overlay {
   const sets = disjointSets<string>();
   for (const { a, b } of cabling.cables) sets.join(a.owner.name, b.owner.name);
   const vteps = switches.filter(({ config }) => config.vtep !== undefined);
-  const extended = segments.filter(({ vni }) => vni !== undefined);
+  const isJoined =
+    new Set(vteps.map(({ name }) => sets.find(name))).size <= 1 &&
+    vteps.every(({ config }) => config.vtep?.address !== undefined);
+  const speakers = speakersOf(vteps.length === 0 ? [] : switches);
+  const vlansOfVni = new Map<number, Set<number>>();
+  for (const { config } of vteps)
+    for (const [vlan, { vni }] of config.tunnel?.vnis ?? []) remembered(vlansOfVni, vni, () => new Set()).add(vlan);
+  // A document has one VLAN number for each VNI, so it cannot describe such a VNI.
+  const isTranslated = (vni = 0): boolean => (vlansOfVni.get(vni)?.size ?? 0) > 1;
+  const ownersOf = (segment: Segment): readonly Switch[] =>
+    vteps.filter((one) => segment.sites?.includes(sites.get(one) ?? "") !== false);
+  const stretches = new Map<Segment, Stretch>();
+  const stretch = (segment: Segment): Stretch =>
+    remembered(stretches, segment, () => stretchOf(segment, ownersOf(segment), speakers, peers, isTranslated));
+  const extended = new Map<Switch, Segment[]>();
+  for (const segment of segments)
+    if (segment.vni !== undefined) for (const owner of ownersOf(segment)) append(extended, owner, segment);
+  const statesOf = (owner: Switch) =>
+    (extended.get(owner) ?? []).map((segment) => ({
+      segment,
+      vlan: segment.vlan,
+      leaf: stretch(segment).leaves.get(owner),
+      island: stretch(segment).islandOf.get(owner),
+    }));
+
+  const evident = vteps.flatMap((owner) =>
+    statesOf(owner).flatMap(({ segment, vlan, leaf, island }) => {
+      const { leaves, faultsOf } = stretch(segment);
+      const isExpected = (): boolean =>
+        servesVlan(owner.config, vlan) || leaves.get(peers.get(owner) ?? owner)?.address === owner.config.vtep?.address;
+      return island !== 0 && leaves.size > 0 && (leaf !== undefined || isExpected()) ? faultsOf(owner) : [];
+    }),
+  );
   return {
-    isJoined:
-      new Set(vteps.map(({ name }) => sets.find(name))).size <= 1 &&
-      vteps.every(({ config }) => config.vtep?.address !== undefined),
-    segmentsByVni: grouped(extended, ({ vni }) => vni),
-    extendedVlans: new Set(extended.map(({ vlan }) => vlan)),
+    faults: {
+      evident,
+      of: (leaf, name) => {
+        const [owner, segment] = [vteps.find((one) => one.name === leaf), segments.find((one) => one.name === name)];
+        return owner === undefined || segment === undefined ? [] : stretch(segment).faultsOf(owner);
+      },
+    },
+    doubtsOf: (owner) => {
+      const doubts = new Map<string, UnreadLine>();
+      for (const { vlan, leaf: { doubt } = {} } of statesOf(owner)) {
+        const key = `${doubt?.line} ${doubt?.text}`;
+        if (doubt !== undefined) doubts.set(key, { ...doubt, vlans: (doubts.get(key)?.vlans ?? 0n) | vlanRange(vlan) });
+      }
+      return [...doubts.values()];
+    },
+    vtepOf: (owner) => {
+      const { vtep, vlans } = owner.config;
+      const states = statesOf(owner);
+      const joined = states.filter(({ island }) => island !== undefined);
+      const numbers = (some: typeof states): readonly number[] => some.map(({ vlan }) => vlan);
+      const islands = [
+        ...grouped(
+          joined.filter(({ island }) => island !== 0),
+          ({ island }) => island,
+        ),
+      ].map(([island, own]) => ({ name: `island-${island}`, vlans: numbers(own) }));
+      return {
+        vtep:
+          vtep?.address === undefined
+            ? undefined
+            : defined({
+                address: vtep.address,
+                irb: vtep.hasRoutedVni === true ? "symmetric" : undefined,
+                vlans: joined.length === states.length ? undefined : numbers(joined),
+                islands: islands.length === 0 ? undefined : islands,
+              } as const),
+        uncertainVlans: numbers(
+          joined.filter(({ vlan, leaf }) => vlans.has(vlan) && (!isJoined || isTranslated(leaf?.vni))),
+        ),
+      };
+    },
   };
 }
 
-/** A document has one VLAN number for each VNI. The VLANs of other mappings are uncertain. */
-export function vtepOf(
-  { vtep, vlans }: SwitchConfig,
-  overlay: Overlay,
-): { readonly vtep: Device["vtep"]; readonly uncertainVlans: readonly number[] } {
-  if (vtep === undefined) return { vtep, uncertainVlans: [] };
-  const mappings = [...vlans]
-    .toSorted(([left], [right]) => left - right)
-    .map(([vlan, { vni }]) => ({ vlan, vni, segments: overlay.segmentsByVni.get(vni) ?? [] }));
-  const exact = mappings
-    .filter(({ vlan, segments }) => segments.some((segment) => segment.vlan === vlan))
-    .map(({ vlan }) => vlan);
-  const isComplete = exact.length === mappings.filter(({ vlan }) => overlay.extendedVlans.has(vlan)).length;
-  const uncertain = mappings.filter(
-    ({ vlan, vni, segments }) =>
-      vni !== undefined && !(overlay.isJoined && segments.length === 1 && segments[0]?.vlan === vlan),
+function stretchOf(
+  { name: segment, vlan }: Segment,
+  owners: readonly Switch[],
+  speakers: ReadonlyMap<Switch, Speaker>,
+  peers: Peers,
+  isTranslated: (vni?: number) => boolean,
+): Stretch {
+  const isUnjudged = ({ config: { tunnel, vlans } }: Switch): boolean =>
+    tunnel === undefined
+      ? vlans.get(vlan)?.vni !== undefined
+      : tunnel.routedVnis?.has(tunnel.vnis.get(vlan)?.vni ?? 0) === true;
+  const leafAt = (owner: Switch): Leaf => leafOf(owner, vlan, speakers.get(owner));
+  const mapped = withBundleDoubts(
+    owners.filter((owner) => owner.config.tunnel?.vnis.has(vlan) === true && !isUnjudged(owner)).map(leafAt),
   );
+  const leaves = new Map(mapped.map((leaf) => [leaf.owner, leaf]));
+  const { islands, faults } = islandsOf(
+    mapped,
+    owners.filter((owner) => !leaves.has(owner) && speakers.get(owner)?.backbone !== undefined).map(leafAt),
+  );
+  const islandOf = new Map([
+    ...owners.filter(isUnjudged).map((owner) => [owner, 0] as const),
+    ...islands.flatMap((own, at) => own.map(({ owner }) => [owner, at] as const)),
+  ]);
+  const [main = []] = islands;
   return {
-    vtep:
-      vtep.address === undefined
-        ? undefined
-        : defined({
-            address: vtep.address,
-            irb: vtep.hasRoutedVni === true ? "symmetric" : undefined,
-            vlans: isComplete ? undefined : exact,
-          } as const),
-    uncertainVlans: uncertain.map(({ vlan }) => vlan),
+    leaves,
+    islandOf,
+    faultsOf: (owner) => {
+      if (islandOf.get(owner) === 0) return [];
+      const [leaf, peer] = [leaves.get(owner), leaves.get(peers.get(owner) ?? owner)];
+      const differsFromPeer = peer !== undefined && islandOf.get(peer.owner) !== islandOf.get(owner);
+      const isAlone =
+        leaf !== undefined &&
+        (islands[islandOf.get(owner) ?? -1] ?? []).every(({ address }) => address === leaf.address);
+      const own =
+        leaf === undefined
+          ? [mappingFault(leafAt(owner), islands[islandOf.get(peer?.owner ?? owner) ?? 0] ?? [])]
+          : (faults.get(leaf) ?? []);
+      return own.map((fault) => ({
+        ...fault,
+        segment,
+        leaf: owner.name,
+        model: main[0]?.owner.name,
+        isMistake:
+          differsFromPeer || (isAlone && mapped.length > 1 && !isTranslated(leaf.vni) && fault.kind !== "unmapped"),
+      }));
+    },
   };
 }
+
+function leafOf(owner: Switch, vlan: number, speaker: Speaker | undefined): Leaf {
+  const { tunnel, vtep } = owner.config;
+  const { vni = 0, line = tunnel?.line ?? owner.config.line } = tunnel?.vnis.get(vlan) ?? {};
+  const control = tunnel?.control(vlan, vni) ?? { defects: [] };
+  const { defect, doubt }: Partial<Speaker> = (control.targets && speaker) ?? {};
+  const defects = defect === undefined || control.doubt !== undefined ? control.defects : [...control.defects, defect];
+  return {
+    ...control,
+    defects,
+    doubt: control.doubt ?? doubt,
+    owner,
+    speaker,
+    address: vtep?.address ?? "",
+    vlan,
+    vni,
+    line,
+  };
+}
+
+/** The routes of a bundle have an Ethernet tag, and those of a single VLAN have none (RFC 7432, 6.1 and 6.3). */
+function withBundleDoubts(leaves: readonly Leaf[]): readonly Leaf[] {
+  const count = (isBundled: boolean): number => leaves.filter((leaf) => leaf.isBundled === isBundled).length;
+  const rarer = count(true) < count(false);
+  const doubtOf = ({ targets, line }: Leaf): Remark => ({
+    text: "differs from other leaves in the use of a VLAN-aware bundle",
+    line: targets?.line ?? line,
+  });
+  return leaves.map((leaf) => (leaf.isBundled === rarer ? { ...leaf, doubt: leaf.doubt ?? doubtOf(leaf) } : leaf));
+}
+
+const servesVlan = ({ vlans: known, interfaces, showsAllVlans }: SwitchConfig, vlan: number): boolean =>
+  vlan !== 1 &&
+  (known.has(vlan) || !showsAllVlans) &&
+  [...interfaces.values()].some(
+    ({ vlans, isPeerLink, isShutDown, parent, gateways, vlan: routed }) =>
+      isPeerLink !== true &&
+      isShutDown !== true &&
+      parent === undefined &&
+      (vlans.kind === "trunk"
+        ? hasVlan(vlans.allowed, vlan)
+        : vlans.kind === "access"
+          ? vlans.tag === vlan
+          : routed === vlan && gateways.length > 0),
+  );

@@ -13,7 +13,9 @@ export type Syntax =
 export function syntaxOf(lines: readonly Line[]): Syntax | undefined {
   const text = lines.map((line) => line.text).join("\n");
   const system = unsupported.find(([, pattern]) => pattern.test(text))?.[0];
-  if (system !== undefined) return { kind: "unsupported", system };
+  // A backup of Cumulus Linux can contain its frr.conf.
+  if (system !== undefined && (system !== "FRRouting" || !cumulus.some(([, pattern]) => pattern.test(text))))
+    return { kind: "unsupported", system };
   if (os10.test(text)) return { kind: "indented", platform: "os10" };
   const syntax = cumulus.find(([, pattern]) => pattern.test(text))?.[0];
   if (syntax !== undefined) return { kind: "cumulus", syntax };
