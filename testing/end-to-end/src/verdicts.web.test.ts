@@ -59,10 +59,6 @@ async function change({ client, cluster }: VirtualService, condition: Condition,
   }
 }
 
-/** Each retry gives an unreachable host another error, so texts that were read at different times differ in it. */
-const withoutLastError = (text: string): string =>
-  text.replaceAll(/h3 is unreachable \([^)]*\): no route to host|no answer within \d+ ms/g, "ERROR");
-
 /** Runs a command in this process. @returns its standard output as one line. */
 async function command(...args: readonly string[]): Promise<string> {
   const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
@@ -71,7 +67,7 @@ async function command(...args: readonly string[]): Promise<string> {
   const text = output.mock.calls.map(([chunk]) => String(chunk)).join("");
   for (const spy of [output, notes]) spy.mockRestore();
   process.exitCode = 0;
-  return withoutLastError(stripVTControlCharacters(text).replaceAll(/\s+/g, " "));
+  return stripVTControlCharacters(text).replaceAll(/\s+/g, " ");
 }
 
 const pages: Readonly<Record<Subject, string>> = {
@@ -88,9 +84,7 @@ async function expectOnPage(page: Page, address: string, verdicts: readonly Clus
   await visit(page, address);
   for (const { subject, state, summary } of verdicts) {
     const shown = page.locator(`.tl-verdict[data-subject="${subject}"]`);
-    await expect
-      .poll(async () => withoutLastError((await shown.textContent()) ?? ""))
-      .toBe(`${verdictLabels[state]} ${withoutLastError(capitalized(summary))}`);
+    await expect.poll(async () => await shown.textContent()).toBe(`${verdictLabels[state]} ${capitalized(summary)}`);
     expect([subject, await shown.locator('[data-status="success"]').count()]).toEqual([
       subject,
       Number(state === "good"),
@@ -120,7 +114,7 @@ async function checkState(service: VirtualService, page: Page, active: ReadonlyS
   const outputs = { "failover-protection": failover, "failover-capacity": failover, network, updates };
   for (const { subject, state, summary } of verdicts)
     for (const output of [outputs[subject], alarmList])
-      expect(output).toContain(`${verdictSubjects[subject]}: ${verdictLabels[state]}: ${withoutLastError(summary)}`);
+      expect(output).toContain(`${verdictSubjects[subject]}: ${verdictLabels[state]}: ${summary}`);
 
   const ids = items.map(({ id }) => id);
   expect({
@@ -151,13 +145,11 @@ async function checkState(service: VirtualService, page: Page, active: ReadonlyS
   let lost = 0;
   for (const host of hosts) {
     const plan = await client.call("failover.show", { params: { name: hostName(host) } }, once());
-    const [state, summary] = [plan.verdict?.state, withoutLastError(plan.verdict?.summary ?? "")];
+    const { state = "", summary = "" } = plan.verdict ?? {};
     lost += plan.lost.length;
     expect(explained).toContain(`if ${host} fails: ${state === "not-checked" ? "not checked: " : ""}${summary}`);
     const row = page.getByRole("table", { name: "Host failures" }).getByRole("row", { name: new RegExp(`^${host} `) });
-    await expect
-      .poll(async () => (await row.locator(".tl-state").allTextContents()).map(withoutLastError))
-      .toEqual([capitalized(summary)]);
+    await expect.poll(async () => await row.locator(".tl-state").allTextContents()).toEqual([capitalized(summary)]);
     expect([host, await row.locator('[data-status="success"]').count()]).toEqual([host, Number(state === "good")]);
   }
   // Memory is the only obstacle in this cluster.

@@ -10,6 +10,7 @@ import type { Client } from "@trunkline/api";
 import { createLogger } from "@trunkline/config";
 import { Service, ServiceMetrics } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
+import type { Hypervisor } from "@trunkline/ports";
 import { buildServer, createAdminToken, listen } from "@trunkline/server";
 import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { ClusterSpec } from "@trunkline/simulator";
@@ -40,11 +41,15 @@ export async function startVirtualService(spec: ClusterSpec, seed: number): Prom
   const clock = new VirtualClock({ epoch: systemClock.timestamp() });
   const cluster = new SimulatedCluster({ ...spec, seed, clock });
   const store = await openStore({ path: ":memory:", clock: systemClock });
+  const { world } = cluster.connect("controller");
+  for (const { name } of world.inventory.hosts) repeatFirstError(world.hypervisor(name));
   const service = new Service({
-    world: cluster.connect("controller").world,
+    world,
     store,
     as: "service",
     observeIntervalMs: 10_000,
+    // The default equals the time in which a simulated connection fails, so the error of a host would alternate.
+    observeLimits: { questionMs: 20_000 },
     maxMoves: 4,
     log: silentLog,
     failover: { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] },
@@ -90,5 +95,24 @@ export async function startVirtualService(spec: ClusterSpec, seed: number): Prom
       await driving;
       await store.close();
     },
+  };
+}
+
+/**
+ * Gives a host one error for a whole outage, so that texts from different moments can be compared. Otherwise the error
+ * names the call that happened to open the connection.
+ */
+function repeatFirstError(hypervisor: Hypervisor): void {
+  const survey = hypervisor.survey.bind(hypervisor);
+  let firstError: unknown;
+  hypervisor.survey = async (...given) => {
+    try {
+      const answer = await survey(...given);
+      firstError = undefined;
+      return answer;
+    } catch (error) {
+      firstError ??= error;
+      throw firstError;
+    }
   };
 }
