@@ -125,6 +125,8 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
     const leftover = leftovers.find(({ path }) => path === "/srv/vms/db1-vda.raw");
     await admin.runs("disk", "leftovers", "--remove", leftover?.id ?? "");
     expect(await hosts.lab.on("sw", "ls /srv/export")).not.toContain("db1-vda.raw");
+    // No later test needs this guest, which takes a seventh of a processor even when it is idle.
+    await hosts.lab.on("kvm1", "virsh destroy db1");
   });
 
   test("the disk of a running VM moves to a qcow2 image on NFS, unless a file has its name", async () => {
