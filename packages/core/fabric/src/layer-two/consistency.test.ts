@@ -146,7 +146,8 @@ function inEveryFabric(check: (index: FabricIndex, from: string, to: string) => 
 
 describe("in random fabrics", () => {
   it("paths of every kind are frequent, so that the other tests are meaningful", () => {
-    const paths = fc.sample(fabrics, { numRuns: runs }).flatMap((drawn) => {
+    // Measures the generator, whose shares vary by chance with the seed.
+    const paths = fc.sample(fabrics, { numRuns: runs, seed: 1 }).flatMap((drawn) => {
       const index = indexFabric(build(drawn));
       return pairs.map(([from, to]) => bridgedPath(index, "web", from, to));
     });
