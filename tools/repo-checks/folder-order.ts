@@ -15,6 +15,7 @@ const controller: readonly string[] = [
   "plane",
   "state",
   "tasks",
+  "knowledge",
   "discovery",
   "network",
   "facts",

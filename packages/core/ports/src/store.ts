@@ -138,6 +138,8 @@ export interface EventLog {
 /** The last VLANs that were read from a switch (`ports`) or a Linux host (`links`). */
 export interface DeviceReading {
   readonly device: string;
+  /** When the device last reported its network. Blocks and traffic have their own times. */
+  readonly readAt?: string;
   readonly ports?: readonly FabricPort[];
   readonly links?: readonly HostLink[];
   /** For the host of a manager: its last network without pending changes. */

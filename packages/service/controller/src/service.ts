@@ -10,6 +10,7 @@ import type { ClusterEvent, HostName } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
+import { withKnowledge } from "./knowledge/knowledge.ts";
 import { AutomationSwitch } from "./state/automation.ts";
 import { BalanceLoop } from "./balance/balance-loop.ts";
 import { ClusterEventWriter } from "./state/cluster-event-writer.ts";
@@ -56,7 +57,6 @@ import { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
 import { FabricAccess } from "./network/fabric-view.ts";
-import { learn, withReadingsOf } from "./network/last-readings.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { StorageController } from "./disks/storage-controller.ts";
 import { CpuEnforcer } from "./rules/cpu-enforcer.ts";
@@ -128,7 +128,7 @@ export class Service implements ControlPlane {
   constructor(options: ServiceOptions) {
     const { store, log } = options;
     const managed = new ManagedClusters({
-      world: options.world,
+      world: withKnowledge(options.world, options.network),
       log,
       stateOf: (host) => intents.stateOf(host),
       onEvents: (events) => void eventWriter.add(events),
@@ -145,7 +145,6 @@ export class Service implements ControlPlane {
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
     const network = new NetworkLoop(world, store);
-    learn(world, { settings: options.network });
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
       clock: world.clock,
@@ -174,7 +173,7 @@ export class Service implements ControlPlane {
     const unfinished = new UnfinishedMoves();
     const batches = new RunningBatches();
     const dirtyRate = new DirtyRateWatch(world);
-    const vlanProofs = new VlanProofCache(world);
+    const vlanProofs = new VlanProofCache(world, world.knowledge);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
     const policy = options.balance ?? manualBalance;
@@ -240,10 +239,7 @@ export class Service implements ControlPlane {
       ...shared,
       ...withManaged,
       otherWork: diskQueue,
-      world: withReadingsOf(
-        world,
-        settlingWorld(world, (host) => failover.isOff(host)),
-      ),
+      world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
       isObsolete: async (request) => await this.balance.isObsolete(request),
       settleBatches: async () => await this.batches.settle(),

@@ -48,12 +48,13 @@ export async function embedService(
     systemRandom,
   );
   const world = realWorld(inventory, stateFolder(options));
+  const config = await closingOnError(opened, async () => await commandConfig(opened));
   let isStarting = true;
   const { service, app } = await assemble({
     world,
     store: acts ? opened : withoutWrites(opened),
     as: "command",
-    config: { ...readConfig(undefined), observe: { ...readConfig(undefined).observe, intervalMs: embeddedIntervalMs } },
+    config,
     logger: createLogger({ clock: systemClock, level: "fatal" }),
     log: logWhile(() => isStarting),
     memoryCredentials: [pass.record],
@@ -78,6 +79,27 @@ export async function embedService(
   }
   isStarting = false;
   return { client: createClient({ transport: injectTransport(app), token: pass.secret }), close };
+}
+
+/** Applies the stored settings, except those that turn automation on: no command may claim that something acts for it. */
+async function commandConfig({ intents }: Store): Promise<ServiceConfig> {
+  const defaults = readConfig(undefined);
+  const { balance, power, failover, storage, updates, network, pools } = await LiveConfig.open(
+    defaults,
+    new Set(),
+    intents,
+  );
+  return {
+    ...defaults,
+    observe: { ...defaults.observe, intervalMs: embeddedIntervalMs },
+    balance: { ...balance, automation: defaults.balance.automation },
+    power: { ...power, automation: defaults.power.automation },
+    failover: { ...failover, automation: defaults.failover.automation },
+    storage: { ...storage, automation: defaults.storage.automation },
+    updates: { ...updates, automation: defaults.updates.automation },
+    network,
+    pools,
+  };
 }
 
 /**

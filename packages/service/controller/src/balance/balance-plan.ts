@@ -7,9 +7,10 @@ import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
 import { TrunklineError } from "@trunkline/model";
 import type { BalanceAutomation, BalancePlan, HostName, Snapshot, VmId } from "@trunkline/model";
-import type { JournalMove, Store, World } from "@trunkline/ports";
+import type { JournalMove, Store } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { BalanceSpec } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -20,7 +21,7 @@ import { controllerLimits } from "../limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 export interface BalanceOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly snapshot: Snapshot;
   readonly resting: ReadonlyMap<VmId, string>;
@@ -90,7 +91,7 @@ function withinClusters(
 
 /** Without the fabric document, hosts may share unknown links, so that every migration must be checked. */
 async function apartNow(
-  world: World,
+  world: InformedWorld,
   snapshot: Snapshot,
   verdicts: Verdicts,
   signal: AbortSignal,

@@ -13,6 +13,7 @@ import type {
   VmSummary,
 } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { compareCpu } from "./host/compare-cpu.ts";
 import { tryDisk } from "./disks/disk-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
@@ -60,7 +61,7 @@ export interface MoveQuestion {
   };
 }
 
-export async function gatherFacts(world: World, spec: MoveQuestion, signal: AbortSignal): Promise<MoveFacts> {
+export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, signal: AbortSignal): Promise<MoveFacts> {
   const sourceName = spec.vm.host;
   // A host that does not answer may be missing in the inventory.
   const source = spec.kept === undefined ? world.hypervisor(sourceName) : undefined;
@@ -238,7 +239,7 @@ async function hostFactsOf(
 
 /** A plan reads the parts of a VM once for all targets. */
 async function partsOf(
-  world: World,
+  world: InformedWorld,
   { vm, copyStorage, planView }: MoveQuestion,
   described: VmDescription,
   signal: AbortSignal,
@@ -262,7 +263,7 @@ async function observeOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promi
   return domainState;
 }
 
-const hostOf = (world: World, name: HostName): World["inventory"]["hosts"][number] | undefined =>
+const hostOf = (world: InformedWorld, name: HostName): World["inventory"]["hosts"][number] | undefined =>
   world.inventory.hosts.find((host) => host.name === name);
 
 /** A plan describes each VM once, and so asks its QEMU once for all targets. */
@@ -288,7 +289,7 @@ const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({
 
 /** Tests the port if the target answers ping. Otherwise the choice of the path has tested it. */
 async function migrationNetwork(
-  world: World,
+  world: InformedWorld,
   { vm, target, alongside }: MoveQuestion,
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
@@ -302,7 +303,7 @@ async function migrationNetwork(
 }
 
 async function variablesUsersOf(
-  world: World,
+  world: InformedWorld,
   { target: host, planView }: MoveQuestion,
   { id, variablesPath: path }: VmDescription,
   signal: AbortSignal,

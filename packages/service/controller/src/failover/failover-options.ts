@@ -1,6 +1,7 @@
 import type { FailoverAutomation, HostName, Snapshot, VmObservation } from "@trunkline/model";
-import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { ServiceLog, Store } from "@trunkline/ports";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
 import type { RestartCircumstances, Verdicts } from "../moves/planned-verdict.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -20,7 +21,7 @@ export interface FailoverConfig extends RestartRules {
 }
 
 export interface FailoverOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly intents: CurrentIntents;
   readonly snapshot: () => Snapshot;

@@ -1,9 +1,9 @@
 /** Reports VMs as absent on hosts that are confirmed off, so that their migrations can be settled. */
 import type { HostName } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { replaced } from "../metrics/measured-ports.ts";
 
-export const settlingWorld = (world: World, isOff: (host: HostName) => boolean): World =>
+export const settlingWorld = (world: InformedWorld, isOff: (host: HostName) => boolean): InformedWorld =>
   replaced(world, {
     hypervisor: (host) => {
       const hypervisor = world.hypervisor(host);

@@ -14,9 +14,9 @@ import type {
   PowerOverview,
 } from "@trunkline/model";
 import { refuseReadOnly, uriOfHost, clusterOfHost, refuseManaged } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
 import type { CutOffHost } from "@trunkline/scheduler";
 import { readHostSystem } from "../discovery/host-system.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { PowerControlRequests } from "./power-control-requests.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { HostPlane, MaintenanceOptions, NewHost, PowerSpec } from "../plane/control-plane.ts";
@@ -32,7 +32,7 @@ import type { QuarantineController } from "../maintenance/quarantine-controller.
 import { completedEvacuation, completedPlan } from "./managed-evacuation.ts";
 
 export interface HostRequestsOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly cluster: ClusterView;
   readonly intents: CurrentIntents;
   readonly hosts: HostController;

@@ -12,12 +12,12 @@ import type {
   Snapshot,
 } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { checkEquipment } from "../moves/managed/judge-managed.ts";
 import { askManagedFabric } from "../network/fabric-view.ts";
 
 interface Context {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly cluster: { snapshot(): Snapshot };
   readonly stopSignal: AbortSignal;
 }

@@ -5,11 +5,12 @@
 import { unknown } from "@trunkline/migration";
 import { commandLine, listText, messageOf } from "@trunkline/model";
 import type { HostName, HostNetwork, WitnessRoute } from "@trunkline/model";
-import type { PingRoute, World } from "@trunkline/ports";
+import type { PingRoute } from "@trunkline/ports";
 import { cardsBelow, cardsOf } from "../discovery/cards.ts";
 import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
 import { noShell } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { controllerLimits } from "../limits.ts";
 
 export interface PeerPings {
@@ -34,11 +35,11 @@ export interface SignsOfLife {
   readonly whyBlind: string | null;
 }
 
-export const migrationAddressOf = (world: World, host: HostName): string | undefined =>
+export const migrationAddressOf = (world: InformedWorld, host: HostName): string | undefined =>
   world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
 
 export async function pingFromPeers(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   others: readonly HostName[],
   signal: AbortSignal,
@@ -111,7 +112,7 @@ const sendersOf = (results: readonly PingResult[]): readonly HostName[] => [
 ];
 
 async function pingShared(
-  world: World,
+  world: InformedWorld,
   from: HostName,
   network: HostNetwork,
   signal: AbortSignal,
@@ -127,7 +128,7 @@ async function pingShared(
   );
 }
 
-async function ping(world: World, from: HostName, route: PingRoute, signal: AbortSignal): Promise<PingResult> {
+async function ping(world: InformedWorld, from: HostName, route: PingRoute, signal: AbortSignal): Promise<PingResult> {
   try {
     const isAlive = (await world.packets(from)?.isAlive(route, signal)) ?? unknown(noShell);
     return { from, address: route.to, isSeen: isAlive.known ? isAlive.value : isAlive.why };

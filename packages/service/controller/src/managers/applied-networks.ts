@@ -1,12 +1,11 @@
 /** Proxmox VE lists a node's network with the changes that were not applied. This module restores the applied state. */
 import type { ManagedHostNetwork, ManagedUplink, ManagerReading } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
-import { recordManagedNetwork } from "../network/last-readings.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
-export function withAppliedNetworks(world: World, reading: ManagerReading): ManagerReading {
+export function withAppliedNetworks(world: InformedWorld, reading: ManagerReading): ManagerReading {
   if (reading.product !== "proxmox") return reading;
   const hosts = reading.hosts.map((host) => {
-    const earlier = recordManagedNetwork(world, host);
+    const earlier = world.knowledge.recordManagedNetwork(host);
     return earlier === undefined ? host : { ...host, network: appliedNetwork(host.network, earlier) };
   });
   return { ...reading, hosts };

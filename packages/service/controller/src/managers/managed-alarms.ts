@@ -4,7 +4,8 @@
  */
 import { commandLine, managerProductNames, messageOf } from "@trunkline/model";
 import type { Alarm, ManagedVm, ManagerReading, Snapshot, VmId } from "@trunkline/model";
-import type { ManagedCluster, World } from "@trunkline/ports";
+import type { ManagedCluster } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { askManagedFabric } from "../network/fabric-view.ts";
 import { networkAlarms } from "./network-alarms.ts";
 import type { Relocation } from "./network-alarms.ts";
@@ -24,13 +25,13 @@ interface History {
 }
 
 export class ManagedAlarms {
-  readonly #world: World;
+  readonly #world: InformedWorld;
   readonly #snapshot: () => Snapshot;
   /** By the manager's name, so that a new login ends no alarm. */
   readonly #histories = new Map<string, History>();
   readonly #results = new WeakMap<ManagerReading, readonly Alarm[]>();
 
-  constructor(world: World, snapshot: () => Snapshot) {
+  constructor(world: InformedWorld, snapshot: () => Snapshot) {
     this.#world = world;
     this.#snapshot = snapshot;
   }

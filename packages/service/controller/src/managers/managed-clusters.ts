@@ -2,12 +2,13 @@
 import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, HostName, HostObservation } from "@trunkline/model";
 import { refuseManaged, repeat, unlessAborted } from "@trunkline/ports";
-import type { AddedManager, ManagedCluster, Managers, ServiceLog, World } from "@trunkline/ports";
+import type { AddedManager, ManagedCluster, Managers, ServiceLog } from "@trunkline/ports";
 import type { HostState } from "@trunkline/scheduler";
 import { Signal } from "../concurrency/signal.ts";
 import { changesOf } from "../hosts/cluster-changes.ts";
 import type { ManagedHosts, ManagedPart } from "../hosts/managed-part.ts";
 import type { HostReading } from "../hosts/snapshot-builder.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { replaced } from "../metrics/measured-ports.ts";
 import { managedHosts, managedRules } from "./managed-hosts.ts";
 import { ManagerObserver, managerLimits } from "./manager-observer.ts";
@@ -15,7 +16,7 @@ import type { TakenNames } from "./taken-names.ts";
 import { withAppliedNetworks } from "./applied-networks.ts";
 
 export interface ManagedClustersOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly log: ServiceLog;
   readonly stateOf: (host: HostName) => HostState;
   /** Must not throw. */
@@ -24,7 +25,7 @@ export interface ManagedClustersOptions {
 
 export class ManagedClusters implements ManagedHosts {
   /** The world for all other components: it knows the clusters, and refuses access to their hosts with a reason. */
-  readonly world: World;
+  readonly world: InformedWorld;
   /** Sent after each reading or failure. `isBack`: the manager was silent before. */
   readonly changed = new Signal<{ readonly cluster: ManagedCluster; readonly isBack: boolean }>();
   readonly #options: ManagedClustersOptions;

@@ -12,8 +12,9 @@ import type {
   ManagerStatus,
   ManagerTest,
 } from "@trunkline/model";
-import type { AddedManager, ManagedCluster, Managers, World } from "@trunkline/ports";
+import type { AddedManager, ManagedCluster, Managers } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { askFabric } from "../network/fabric-view.ts";
 import type { ManagerPlane, NewManager } from "../plane/manager-plane.ts";
 import type { MoveEvents } from "../state/move-events.ts";
@@ -22,7 +23,7 @@ import type { ManagedAlarms } from "./managed-alarms.ts";
 import type { ManagedClusters } from "./managed-clusters.ts";
 
 export interface ManagerRequestsOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly managed: ManagedClusters;
   readonly alarms: ManagedAlarms;
   readonly cluster: ClusterView;

@@ -53,14 +53,14 @@ export const measuredWorld = (world: World, metrics: Pick<ServiceMetrics, "obser
   });
 
 /** @param told called after each libvirt call. Calls of a migration have no host, because they can go to either one. */
-export function observedWorld(
-  world: World,
+export function observedWorld<Ports extends World>(
+  world: Ports,
   record: (name: string, seconds: number, isFailed: boolean, host?: HostName) => void,
-): World {
+): Ports {
   const { clock } = world;
   /** Wrappers are reused, because every query requests its hypervisor again. */
   const hypervisors = new WeakMap<Hypervisor, Hypervisor>();
-  return replaced(world, {
+  return replaced<World>(world, {
     hypervisor: (host) => {
       const inner = world.hypervisor(host);
       const known = hypervisors.get(inner);
@@ -75,7 +75,7 @@ export function observedWorld(
       measured(await world.openTransfer(...spec), calls, clock, (name, seconds, isFailed) => {
         record(kebabCase(name), seconds, isFailed);
       }),
-  });
+  }) as Ports;
 }
 
 function measured<T extends object>(

@@ -2,8 +2,9 @@
 import { messageOf } from "@trunkline/model";
 import type { MoveReport, MoveRequest, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { Journal, ServiceLog, World } from "@trunkline/ports";
+import type { Journal, ServiceLog } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { askAgain } from "./verify/ask-again.ts";
 
 const limits = {
@@ -23,7 +24,7 @@ export type CorrectedJournal = Pick<Journal, "pageMoves" | "addReport" | "readOn
 
 /** Asks the VM again. If it answers, corrects the report, which ends the alarm and the ban. */
 export async function isStillCutOff(
-  world: World,
+  world: InformedWorld,
   journal: CorrectedJournal,
   request: MoveRequest,
   report: MoveReport,
@@ -38,7 +39,7 @@ export async function isStillCutOff(
 }
 
 export interface CutOffVmsOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: { readonly journal: CorrectedJournal };
   readonly snapshot: () => Pick<Snapshot, "vms">;
   readonly log: Pick<ServiceLog, "warn">;

@@ -13,7 +13,8 @@ import type {
 } from "@trunkline/model";
 import { refuseHeld } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
-import type { Journal, World } from "@trunkline/ports";
+import type { Journal } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { transferAndVerify } from "./copy/transfer-and-verify.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
@@ -27,7 +28,7 @@ import { refuseCutOff } from "./refuse-cut-off.ts";
 import type { RateLimiter } from "./copy/rate-limiter.ts";
 
 export interface ExecuteOptions extends Pick<MoveContext, "store"> {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly journal: Journal;
   readonly snapshot: () => Snapshot;
   /** Never rejects. */

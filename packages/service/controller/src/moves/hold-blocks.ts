@@ -2,8 +2,8 @@
 import { heldBlocks, heldRules, rulesInDoubt } from "@trunkline/migration";
 import type { EarlierChecks, MoveFacts } from "@trunkline/migration";
 import type { CheckResult } from "@trunkline/model";
-import type { Journal, World } from "@trunkline/ports";
-import { recordBlocks, recordedBlocks } from "../network/last-readings.ts";
+import type { Journal } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 const limits = {
   /** Number of the VM's migrations that are searched for the last one to the same target. */
@@ -12,11 +12,9 @@ const limits = {
 
 export interface BlockMemory {
   /** Its stored readings have the blocks that earlier processes found, also in dry runs and plans. */
-  readonly world: World;
+  readonly world: InformedWorld;
   /** Has the refused migrations of earlier processes. */
   readonly journal: Pick<Journal, "pageMoves">;
-  /** Has the recent results of this process, also those without blocks. */
-  readonly blocks: Map<string, EarlierChecks>;
 }
 
 /**
@@ -24,23 +22,24 @@ export interface BlockMemory {
  * @returns the earlier blocks that join the current checks.
  */
 export async function holdBlocks(
-  { world, journal, blocks }: BlockMemory,
+  { world, journal }: BlockMemory,
   facts: MoveFacts,
   current: readonly CheckResult[],
   accepted: readonly string[] = [],
 ): Promise<readonly CheckResult[]> {
+  const { blocks, readings } = world.knowledge;
   const key = `${facts.vm.id} ${facts.target}`;
   const earlier =
     rulesInDoubt(facts).length === 0
       ? undefined
-      : (blocks.get(key) ?? recordedBlocks(world, facts.target, facts.vm.id) ?? (await lastChecks(journal, facts)));
+      : (blocks.get(key) ?? readings.get(facts.target)?.blocks?.[facts.vm.id] ?? (await lastChecks(journal, facts)));
   const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
   const checks = [...current, ...held].filter(
     ({ rule, severity }) => severity === "block" && heldRules.includes(rule) && !accepted.includes(rule),
   );
   const found = { at: world.clock.timestamp(), checks };
   blocks.set(key, found);
-  recordBlocks(world, facts.target, facts.vm.id, found);
+  world.knowledge.recordBlocks(facts.target, facts.vm.id, found);
   return held;
 }
 

@@ -23,8 +23,9 @@ import type {
   VmSummary,
   VmId,
 } from "@trunkline/model";
-import type { Journal, World } from "@trunkline/ports";
+import type { Journal } from "@trunkline/ports";
 import { evpnMoves } from "../facts/network/evpn-moves.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
@@ -43,7 +44,7 @@ import { isOwnVm } from "../hosts/own-vm.ts";
  * @throws vm.unknown if the VM has left that host.
  */
 export async function judgeMove(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   asked: MoveRequest,
   vm: VmSummary,
@@ -96,7 +97,7 @@ export async function judgeMove(
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
     acceptBlocks(isOptional(asked) ? withoutOptionalRisks(facts, found) : found, asked.accept, asked.asked.by);
   const ofFacts = checkMove(facts, []);
-  const memory = { world, journal, blocks: vlanProofs.blocks };
+  const memory = { world, journal };
   const earlier = await holdBlocks(memory, facts, ofFacts, context.begins === true ? asked.accept : []);
   const isRefused = accepted([...ofFacts, ...earlier]).some(({ severity }) => severity === "block");
   const cpuRatio = context.snapshot.vms.find(({ id }) => id === vm.id)?.cpuUsedRatio ?? null;
@@ -186,7 +187,7 @@ export async function judgeMove(
 const isOptional = ({ asked }: MoveRequest): boolean => asked.origin === "drs" || asked.isOptional === true;
 
 /** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
-function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): MoveFacts {
+function withControllerVm({ ownMachine, inventory }: InformedWorld, facts: MoveFacts): MoveFacts {
   const { vm, target } = facts;
   if (!isOwnVm({ ownMachine }, { id: vm.id, macs: vm.nics.map(({ mac }) => mac) })) return facts;
   const hasPeerUri = inventory.hosts.some(({ name, peerUri }) => name === target && peerUri !== undefined);

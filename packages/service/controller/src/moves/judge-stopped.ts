@@ -1,8 +1,8 @@
 import { acceptBlocks, checkStoppedMove, checkStopAndStart, diskCopiesOf, networkImpact } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { gatherFacts } from "../facts/gather-facts.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { checkStoppedFiles } from "./check-vm-files.ts";
 import type { JudgedMove, MoveContext } from "./judged-move.ts";
@@ -19,7 +19,7 @@ const limits = {
  * @throws vm.unknown if the VM has left its host.
  */
 export async function judgeStopped(
-  world: World,
+  world: InformedWorld,
   asked: MoveRequest,
   vm: VmSummary,
   { store, snapshot, alongside, vlanProofs, planView, policy }: MoveContext,

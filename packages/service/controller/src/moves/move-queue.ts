@@ -18,8 +18,9 @@ import { admit } from "@trunkline/scheduler";
 import { TrunklineError, countText, messageOf, networkOf, taskId } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
-import type { JournalMove, Store, World } from "@trunkline/ports";
+import type { JournalMove, Store } from "@trunkline/ports";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
@@ -54,7 +55,7 @@ const limits = {
 } as const;
 
 export interface MoveQueueOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly snapshot: () => Snapshot;
   readonly maxMoves: number;

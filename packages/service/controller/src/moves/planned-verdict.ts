@@ -18,7 +18,7 @@ import type {
   VmObservation,
   CheckResult,
 } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
+import type { Store } from "@trunkline/ports";
 import { checkStart, copiedBytes, networkImpact, restartLosses } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import { neededImages } from "../facts/disks/host-images.ts";
@@ -26,6 +26,7 @@ import { withoutSourceTraffic } from "../facts/network/inspect-nics.ts";
 import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
 import { nameOf } from "../facts/disks/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { judgeMove } from "./judge-move.ts";
 import { judgeStopped } from "./judge-stopped.ts";
 import type { MoveContext } from "./judged-move.ts";
@@ -50,7 +51,7 @@ import { fewPerHost } from "../concurrency/few-per-host.ts";
  * requirements and disks.
  */
 type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView" | "policy"> & {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Pick<Store, "definitions" | "disks">;
 } & RestartCircumstances;
 
@@ -153,7 +154,7 @@ export interface RestartCircumstances {
 }
 
 export interface VerdictOptions extends RestartCircumstances {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly dirtyRate: DirtyRateWatch;
   readonly vlanProofs: VlanProofCache;

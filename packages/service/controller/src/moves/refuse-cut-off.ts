@@ -1,6 +1,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, MoveId } from "@trunkline/model";
-import type { JournalMove, World } from "@trunkline/ports";
+import type { JournalMove } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { hasCutOff, isStillCutOff } from "./cut-off-vms.ts";
 import type { CorrectedJournal } from "./cut-off-vms.ts";
 
@@ -17,7 +18,7 @@ const limits = {
  * @throws host.cuts-off.
  */
 export async function refuseCutOff(
-  world: World,
+  world: InformedWorld,
   journal: CorrectedJournal,
   target: HostName,
   signal: AbortSignal,

@@ -5,7 +5,8 @@
 import { initialState, isOver } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
-import type { Journal, JournalMove, World } from "@trunkline/ports";
+import type { Journal, JournalMove } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { settleInterrupted } from "./copy/transfer-and-verify.ts";
 import { interruptedMove } from "../state/unfinished-moves.ts";
@@ -21,7 +22,7 @@ const limits = {
 } as const;
 
 export interface SettleControllerOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly journal: Journal;
   readonly unfinished: UnfinishedMoves;
   readonly moveEvents: MoveEvents;

@@ -11,7 +11,8 @@ import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fab
 import type { Fabric } from "@trunkline/fabric";
 import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
-import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
+import type { ServiceLog, VirtualSwitch } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type {
   ClusterPlane,
   FabricAnswer,
@@ -29,7 +30,6 @@ import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
 import { VmDescriptions } from "./vm-descriptions.ts";
 import { sharedLimits } from "@trunkline/ports";
-import { learnedOf } from "./last-readings.ts";
 
 const limits = {
   /** Maximum age of the reading on which alarms are based. */
@@ -41,7 +41,7 @@ const limits = {
 } as const;
 
 export interface FabricAccessOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly cluster: Pick<ClusterPlane, "snapshot"> & { own(): Snapshot; observe(signal: AbortSignal): Promise<void> };
   readonly log: ServiceLog;
 }
@@ -81,7 +81,7 @@ export class FabricAccess implements FabricPlane {
   /** Returns a recent fabric with the VMs' NICs, or undefined if it would say nothing about the routes of their traffic. */
   async withRoutes(): Promise<Fabric | undefined> {
     const { world } = this.#options;
-    const { traffic, settings } = learnedOf(world);
+    const { traffic, settings } = world.knowledge.learned;
     const isLearned = traffic !== undefined || (settings?.sites.length ?? 0) > 0;
     if (!isLearned && !hasTrafficRoutes((await world.fabricDocument()) ?? emptyFabric)) return undefined;
     return (await this.#readRecently().reading).fabric;
@@ -190,7 +190,7 @@ export class FabricAccess implements FabricPlane {
 const gapsOf = (prefix: string, unread: Iterable<readonly [string, string]>): ReadonlyMap<string, string> =>
   new Map([...unread].map(([device, why]) => [`${prefix} ${device}`, why]));
 
-export async function askFabric(world: World, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
+export async function askFabric(world: InformedWorld, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
   return await answerOf(world, { reading: await readFabric(world, signal), placements: placementsOf(snapshot) });
 }
 
@@ -199,7 +199,7 @@ export async function askFabric(world: World, snapshot: Snapshot, signal: AbortS
  * @param freshAt hosts whose physical switches are read again first.
  */
 export async function askManagedFabric(
-  world: World,
+  world: InformedWorld,
   snapshot: Snapshot,
   { reading, freshAt = [] }: { readonly reading: ManagerReading; readonly freshAt?: readonly string[] },
   signal: AbortSignal,
@@ -211,7 +211,7 @@ export async function askManagedFabric(
 }
 
 /** Returns the managers that are silent, and the NICs that are missing in the fabric because their VLAN is unknown. */
-function managedGaps(world: World, fabric: Fabric): readonly (readonly [string, string])[] {
+function managedGaps(world: InformedWorld, fabric: Fabric): readonly (readonly [string, string])[] {
   return (world.managedClusters?.() ?? []).flatMap(({ added, reading, silence }) => {
     const nics = reading === undefined ? [] : withManagedCluster(fabric, reading).unknownNics;
     const reasons = [...grouped(nics, ({ why }) => why)].map(([why, alike]) => {
@@ -222,7 +222,10 @@ function managedGaps(world: World, fabric: Fabric): readonly (readonly [string, 
   });
 }
 
-async function answerOf(world: World, parts: Omit<FabricParts, "document" | "inventory">): Promise<FabricAnswer> {
+async function answerOf(
+  world: InformedWorld,
+  parts: Omit<FabricParts, "document" | "inventory">,
+): Promise<FabricAnswer> {
   let document: Fabric | undefined;
   let documentProblem: string | undefined;
   try {
@@ -235,7 +238,7 @@ async function answerOf(world: World, parts: Omit<FabricParts, "document" | "inv
 }
 
 export async function changePorts(
-  world: World,
+  world: InformedWorld,
   changes: readonly PortChange[],
   signal: AbortSignal,
 ): Promise<readonly PortChange[]> {
@@ -254,7 +257,7 @@ export async function changePorts(
   return changes;
 }
 
-function switchOf(world: World, name: string): VirtualSwitch {
+function switchOf(world: InformedWorld, name: string): VirtualSwitch {
   const device = world.virtualSwitches().find((candidate) => candidate.name === name);
   if (device !== undefined) return device;
   throw new TrunklineError(
@@ -278,7 +281,7 @@ async function demandTaken(device: VirtualSwitch, { port, after }: PortChange, s
 
 /** Undoes changes. Has its own timeouts, because the request may have been aborted. */
 async function takeBack(
-  world: World,
+  world: InformedWorld,
   made: readonly { readonly change: PortChange; readonly device: VirtualSwitch }[],
   cause: unknown,
 ): Promise<void> {

@@ -2,12 +2,12 @@ import { pvidOf } from "@trunkline/fabric";
 import { known, unknown } from "@trunkline/migration";
 import type { HostBridge, HostCable, HostNetworking, HostUplink, Known } from "@trunkline/migration";
 import type { HostName, InventoryLink } from "@trunkline/model";
-import type { HostLink, NetworkReader, SwitchBridge, World } from "@trunkline/ports";
+import type { HostLink, NetworkReader, SwitchBridge } from "@trunkline/ports";
 import { cardsBelow, subinterfacesOf } from "../discovery/link-stack.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { FabricReading } from "./read-fabric.ts";
 import { noShell, uplinksAmong } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { recordLinks } from "./last-readings.ts";
 
 export interface NetworkingReading extends HostNetworking {
   readonly links: Known<readonly HostLink[]>;
@@ -19,7 +19,7 @@ export interface NetworkingReading extends HostNetworking {
 export type StartedReading = FabricReading | Promise<FabricReading>;
 
 export async function networkingOf(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   reading: StartedReading,
   signal: AbortSignal,
@@ -34,7 +34,7 @@ export async function networkingOf(
 const readings = new WeakMap<StartedReading, Map<HostName, Promise<NetworkingReading>>>();
 
 async function readNetworking(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   reading: StartedReading,
   signal: AbortSignal,
@@ -50,7 +50,7 @@ async function readNetworking(
     networks,
     devices: devicesOf(links),
     links,
-    earlierLinks: recordLinks(world, host, links),
+    earlierLinks: world.knowledge.recordLinks(host, links),
   };
 }
 

@@ -1,26 +1,15 @@
 /** Adds to the fabric what a running controller has measured, and what operators have set. Pure. */
 import { uplinkOf, withSettings } from "@trunkline/fabric";
 import type { Fabric, FabricSettings, HostCard, MeasuredVm } from "@trunkline/fabric";
-import type { FoundGateway, HostNetwork, InventoryHost } from "@trunkline/model";
+import type { HostNetwork, InventoryHost } from "@trunkline/model";
 import { cardsBelow, cardsOf } from "../discovery/cards.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
+import type { Learned } from "../knowledge/knowledge.ts";
 import type { LoadOfLink } from "./port-loads.ts";
 
 export interface NetworkSettings extends FabricSettings {
   readonly measureTraffic: boolean;
   readonly sampleIntervalMs: number;
-}
-
-export interface Learned {
-  readonly settings?: FabricSettings;
-  readonly cards?: readonly HostCard[];
-  readonly traffic?:
-    | {
-        /** By name. */
-        readonly vms: ReadonlyMap<string, Partial<Pick<MeasuredVm, "rates" | "nics" | "peers">>>;
-        readonly gateways: readonly FoundGateway[];
-      }
-    | undefined;
 }
 
 export interface Counters {

@@ -5,10 +5,11 @@
 import type { Fabric } from "@trunkline/fabric";
 import { networkLinks } from "@trunkline/fabric";
 import type { NetworkLink, Snapshot } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
+import type { Store } from "@trunkline/ports";
 import { repeat, unlessAborted } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { StoredReadings } from "../knowledge/stored-readings.ts";
 import { fabricNow } from "./fabric-now.ts";
-import { learn, StoredReadings } from "./last-readings.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -29,14 +30,14 @@ export class NetworkLoop {
   readonly readings: StoredReadings;
   /** Emits the links after each regular reading. */
   readonly observed = new Signal<readonly NetworkLink[]>();
-  readonly #world: World;
+  readonly #world: InformedWorld;
   readonly #meter: PortMeter;
   readonly #abortController = new AbortController();
   #links: readonly NetworkLink[] | undefined;
   #document: Fabric | undefined;
   #cycles: Promise<void> | undefined;
 
-  constructor(world: World, store: Store) {
+  constructor(world: InformedWorld, store: Store) {
     this.readings = new StoredReadings(world, store);
     this.#world = world;
     this.#meter = new PortMeter(world);
@@ -120,7 +121,7 @@ export class NetworkLoop {
         return network === undefined ? [] : [{ host, network }];
       }),
     );
-    learn(world, { cards: hostCards(hosts.flat()) });
+    world.knowledge.learn({ cards: hostCards(hosts.flat()) });
   }
 
   /** Never rejects. */

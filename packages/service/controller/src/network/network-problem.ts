@@ -2,7 +2,7 @@
 import { indexFabric, listed, nicState, tagSent } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import type { HostHealth, HostName } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { StartedReading } from "./host-bridges.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { readFabric } from "./read-fabric.ts";
@@ -13,11 +13,11 @@ const limits = {
   vlansChecked: 256,
 } as const;
 
-export async function vlansOf(world: World, host: HostName, signal: AbortSignal): Promise<readonly number[]> {
+export async function vlansOf(world: InformedWorld, host: HostName, signal: AbortSignal): Promise<readonly number[]> {
   return reachedVlans(await fabricAround(world, host, signal), world, host);
 }
 
-export function reachedVlans(fabric: Fabric, world: World, host: HostName): readonly number[] {
+export function reachedVlans(fabric: Fabric, world: InformedWorld, host: HostName): readonly number[] {
   const own = ownVlans(fabric, host) ?? new Set();
   return statesOf(fabric, world, host, [...vlansOfOthers(fabric, world, host), ...own])
     .filter(({ vlan, state }) => state === "connected" || (state !== "cut-off" && own.has(vlan)))
@@ -25,7 +25,7 @@ export function reachedVlans(fabric: Fabric, world: World, host: HostName): read
 }
 
 /** Judges the VLANs that other hosts use first, because the number of searches is limited. */
-function statesOf(fabric: Fabric, world: World, host: HostName, vlans: readonly number[]) {
+function statesOf(fabric: Fabric, world: InformedWorld, host: HostName, vlans: readonly number[]) {
   const judged = new Set([...new Set([...vlansOfOthers(fabric, world, host), ...vlans])].slice(0, limits.vlansChecked));
   const stateOf = (vlan: number) => {
     if (!judged.has(vlan)) return "unknown";
@@ -62,7 +62,7 @@ export function uplinkVlans(fabric: Fabric, host: HostName): HostHealth["uplinkV
 
 /** Returns the missing VLANs. Null if none is missing or the switches could not be read. */
 export async function networkProblem(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   vlans: readonly number[],
   signal: AbortSignal,
@@ -75,7 +75,7 @@ export async function networkProblem(
 
 export function missingVlans(
   fabric: Fabric,
-  world: World,
+  world: InformedWorld,
   host: HostName,
   vlans: readonly number[],
 ): readonly number[] {
@@ -90,7 +90,7 @@ export function missingVlans(
 
 /** Ignores the fabric document, which may be older than the host's standby. */
 export async function fabricAround(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   signal: AbortSignal,
   started: StartedReading = readFabric(world, signal),
@@ -100,7 +100,7 @@ export async function fabricAround(
 }
 
 /** Returns the VLANs in which other hosts have a VM or a migration interface. */
-function vlansOfOthers({ devices, links }: Fabric, { inventory }: World, host: HostName): ReadonlySet<number> {
+function vlansOfOthers({ devices, links }: Fabric, { inventory }: InformedWorld, host: HostName): ReadonlySet<number> {
   const uplinks = new Set(links.flatMap(({ a, b }) => [a, b]).map(({ device, port }) => `${device} ${port}`));
   const used = new Set<number>();
   const add = (vlan: number, device: string): void => {

@@ -1,7 +1,7 @@
 /** Reads ports and MAC tables of the switches, and LLDP neighbours of the hosts on request. */
 import type { Observation } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { macObservations, portObservations } from "./fabric-observations.ts";
 import { readFabric } from "./read-fabric.ts";
 import type { FabricObservations } from "../plane/control-plane.ts";
@@ -10,7 +10,11 @@ import type { FabricObservations } from "../plane/control-plane.ts";
  * @param listenMs time to wait for LLDP packets, which are sent every 30 s by default (IEEE 802.1AB, 9.2.5.6). 0
  * disables LLDP.
  */
-export async function observeFabric(world: World, listenMs: number, signal: AbortSignal): Promise<FabricObservations> {
+export async function observeFabric(
+  world: InformedWorld,
+  listenMs: number,
+  signal: AbortSignal,
+): Promise<FabricObservations> {
   const atMs = Date.parse(world.clock.timestamp());
   const { devices, silent } = await readFabric(world, signal);
   const unheard = new Map(silent);

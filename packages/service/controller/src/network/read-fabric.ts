@@ -3,12 +3,11 @@ import type { FabricDevice, FabricPort, Link } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { Inventory, SwitchStatus, ManagerReading } from "@trunkline/model";
 import { managedReadings } from "@trunkline/ports";
-import type { SwitchBridge, VirtualSwitch, World } from "@trunkline/ports";
+import type { SwitchBridge, VirtualSwitch } from "@trunkline/ports";
+import type { InformedWorld, Learned } from "../knowledge/knowledge.ts";
 import { foundLinks, physicalDevice } from "./physical-fabric.ts";
 import type { PhysicalDevice } from "./physical-fabric.ts";
 import { controllerLimits } from "../limits.ts";
-import { learnedOf, recordCables, recordPorts } from "./last-readings.ts";
-import type { Learned } from "./measurements.ts";
 
 export interface FabricReading {
   readonly devices: readonly FabricDevice[];
@@ -39,7 +38,7 @@ export interface ReadOptions {
 }
 
 export async function readFabric(
-  world: World,
+  world: InformedWorld,
   signal: AbortSignal,
   { down = new Set(), freshAt = [] }: ReadOptions = {},
 ): Promise<FabricReading> {
@@ -80,14 +79,30 @@ export async function readFabric(
       name,
       network.uplinks.map((uplink) => uplink.name),
     );
-  const earlierPorts = new Map(everything.map((device) => [device.name, recordPorts(world, device)]));
-  const found = recordCables(world, statuses, foundLinks(statuses, known), known);
-  return { devices: everything, earlierPorts, found, bridges, silent, physical, managed, learned: learnedOf(world) };
+  const answeredAt = new Map(statuses.map(({ name, readAt }) => [name, readAt ?? undefined]));
+  const earlierPorts = new Map(
+    everything.map((device) => [device.name, world.knowledge.recordPorts(device, answeredAt.get(device.name))]),
+  );
+  for (const [name, why] of silent) {
+    const readAt = world.knowledge.readings.get(name)?.readAt;
+    if (readAt !== undefined) silent.set(name, `${why}; last read at ${readAt.replace(/\.\d+Z$/, "Z")}`);
+  }
+  const found = world.knowledge.recordCables(statuses, foundLinks(statuses, known), known);
+  return {
+    devices: everything,
+    earlierPorts,
+    found,
+    bridges,
+    silent,
+    physical,
+    managed,
+    learned: world.knowledge.learned,
+  };
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */
 async function readPhysical(
-  world: World,
+  world: InformedWorld,
   freshAt: readonly string[] | "all",
   signal: AbortSignal,
 ): Promise<readonly SwitchStatus[]> {

@@ -1,13 +1,13 @@
 /** Reads the Linux bridges of hosts for the fabric. Hosts with an Open vSwitch in the inventory are read as switches. */
 import type { HostName } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { networkingOf } from "./host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "./host-bridges.ts";
 
 export type HostReadings = ReadonlyMap<string, NetworkingReading>;
 
 export async function readLinuxHosts(
-  world: World,
+  world: InformedWorld,
   hosts: readonly HostName[],
   reading: StartedReading,
   signal: AbortSignal,

@@ -27,7 +27,8 @@ import type {
   StandbyPreview,
   VmId,
 } from "@trunkline/model";
-import type { Store, World, ServiceLog } from "@trunkline/ports";
+import type { Store, ServiceLog } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { EnergyMeter } from "./energy-meter.ts";
 import { HostServicesReader } from "../hosts/host-services.ts";
@@ -49,7 +50,7 @@ const limits = {
 } as const;
 
 export interface PowerLoopOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly intents: CurrentIntents;
   readonly snapshot: () => Snapshot;

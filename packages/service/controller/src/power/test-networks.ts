@@ -1,10 +1,10 @@
 /** Tests with packets which networks of running VMs do not reach a host. This works without access to the switches. */
 import { checkStart } from "@trunkline/migration";
 import type { HostName, Snapshot, VmNic } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 
 const limits = {
@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 export interface NetworkTestOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly snapshot: () => Snapshot;
   readonly vlanProofs: VlanProofCache;
 }

@@ -1,8 +1,9 @@
 /** Writes the events of moves to the event log. Errors are logged and never end a move. */
 import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
-import type { DiskCopyProgress, EventLog, ServiceLog, TransferProgress, World } from "@trunkline/ports";
+import type { DiskCopyProgress, EventLog, ServiceLog, TransferProgress } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { observedWorld } from "../metrics/measured-ports.ts";
 import type { MoveObserver } from "./move-observer.ts";
 
@@ -60,7 +61,7 @@ export class MoveEvents {
     this.progress.emit({ move, progress: { ...noMemory, elapsedMs, disks } });
   }
 
-  worldOf(world: World, { id }: MoveRequest): World {
+  worldOf(world: InformedWorld, { id }: MoveRequest): InformedWorld {
     const { call } = this.#log;
     if (call === undefined) return world;
     return observedWorld(world, (name, seconds, isFailed, host) => {

@@ -13,9 +13,9 @@ import type {
   VmTraffic,
 } from "@trunkline/model";
 import { repeat, Slots } from "@trunkline/ports";
-import type { ServiceLog, World } from "@trunkline/ports";
+import type { ServiceLog } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { FabricAccess } from "../network/fabric-view.ts";
-import { learn, recordedTraffic, recordTraffic } from "../network/last-readings.ts";
 import type { NetworkSettings } from "../network/measurements.ts";
 import type { TrafficPlane } from "../plane/control-plane.ts";
 import { routerChanges } from "./find-gateways.ts";
@@ -37,7 +37,7 @@ const limits = {
 } as const;
 
 export interface TrafficLoopOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly settings: NetworkSettings;
   readonly snapshot: () => Snapshot;
   readonly fabric: Pick<FabricAccess, "withVms" | "withRoutes" | "outdate">;
@@ -62,7 +62,7 @@ export class TrafficLoop implements TrafficPlane {
   start(signal: AbortSignal): void {
     const { world, settings, log } = this.#options;
     this.#isStarted = true;
-    const stored = recordedTraffic(world).toSorted((one, other) => one.sampledAtMs - other.sampledAtMs);
+    const stored = world.knowledge.recordedTraffic().toSorted((one, other) => one.sampledAtMs - other.sampledAtMs);
     for (const history of stored) this.#table.histories.set(history.vm, history);
     void repeat(async () => (settings.measureTraffic ? await this.#round(signal) : this.#forget()), {
       clock: world.clock,
@@ -80,8 +80,7 @@ export class TrafficLoop implements TrafficPlane {
     const vmsOn = grouped(vms, ({ host }) => host);
     this.#storedAtMs = world.clock.nowMs();
     for (const { name } of hosts)
-      recordTraffic(
-        world,
+      world.knowledge.recordTraffic(
         name,
         (vmsOn.get(name) ?? []).flatMap(({ id }) => this.#table.histories.get(id) ?? []),
       );
@@ -126,7 +125,7 @@ export class TrafficLoop implements TrafficPlane {
   #forget(): void {
     const hadSums = this.#table.histories.size > 0;
     [this.#table, this.#gateways] = [new TrafficTable(), []];
-    learn(this.#options.world, { traffic: undefined });
+    this.#options.world.knowledge.learn({ traffic: undefined });
     if (hadSums) this.store();
   }
 
@@ -195,7 +194,7 @@ export class TrafficLoop implements TrafficPlane {
       });
       return [name, { ...averages, peers, nics: macs.flatMap((mac) => nics.get(mac) ?? []) }] as const;
     });
-    learn(world, { traffic: { vms: new Map(sampled), gateways } });
+    world.knowledge.learn({ traffic: { vms: new Map(sampled), gateways } });
     this.#options.fabric.outdate();
     if (changes.length > 0) await publish(changes.map((change) => ({ kind: "gateway", ...change })));
   }

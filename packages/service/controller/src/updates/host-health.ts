@@ -1,6 +1,6 @@
 import { versionText } from "@trunkline/model";
 import type { HostHealth, HostName } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { networkingOf } from "../network/host-bridges.ts";
 import type { StartedReading } from "../network/host-bridges.ts";
 import { fabricAround, missingVlans, reachedVlans, uplinkVlans } from "../network/network-problem.ts";
@@ -8,7 +8,7 @@ import { readFabric } from "../network/read-fabric.ts";
 
 /** @param before the host before its update. null: this is the first reading. @throws host.unreachable, host.failed. */
 export async function readHealth(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   before: HostHealth | null,
   signal: AbortSignal,
@@ -47,7 +47,7 @@ export async function readHealth(
 }
 
 async function linksOf(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   reading: StartedReading,
   signal: AbortSignal,

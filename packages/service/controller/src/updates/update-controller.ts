@@ -42,9 +42,10 @@ import type {
   UpdatedHost,
   VmId,
 } from "@trunkline/model";
-import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { ServiceLog, Store } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
 import type { StandbyController } from "../power/standby-controller.ts";
@@ -78,7 +79,7 @@ const limits = {
 } as const;
 
 export interface UpdateControllerOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly intents: CurrentIntents;
   readonly cluster: ClusterView;

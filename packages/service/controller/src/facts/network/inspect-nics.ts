@@ -1,7 +1,7 @@
 import { unknown } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import type { HostName, VmDescription } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../../network/host-bridges.ts";
 import { readBridgePaths, readSourceFilters } from "./bridge-paths.ts";
@@ -25,7 +25,7 @@ export interface NicQuestion {
   readonly sourceIsSilent?: string;
 }
 
-export async function inspectNics(world: World, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
+export async function inspectNics(world: InformedWorld, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
   const { source, target, reading, sourceIsSilent } = question;
   const [sourceNetworking, targetNetworking] = await Promise.all([
     sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : unreadNetworking(sourceIsSilent),

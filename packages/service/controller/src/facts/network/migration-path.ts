@@ -2,10 +2,11 @@ import { unknown } from "@trunkline/migration";
 import type { MigrationNetworkFacts } from "@trunkline/migration";
 import type { Fabric } from "@trunkline/fabric";
 import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trunkline/model";
-import type { HostPackets, PingRoute, World } from "@trunkline/ports";
+import type { HostPackets, PingRoute } from "@trunkline/ports";
 import { networkOfHost } from "../../discovery/known-networks.ts";
 import { sharedNetworks } from "../../discovery/shared-networks.ts";
 import { noShell } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { controllerLimits } from "../../limits.ts";
 import { migrationPortTest } from "./migration-ports.ts";
 
@@ -14,7 +15,7 @@ import { migrationPortTest } from "./migration-ports.ts";
  * inventory.
  */
 export async function chooseMigrationPath(
-  world: World,
+  world: InformedWorld,
   from: HostName,
   to: HostName,
   alongside: readonly MoveRequest[],
@@ -39,7 +40,7 @@ export async function chooseMigrationPath(
 }
 
 async function findPath(
-  world: World,
+  world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   declared: MigrationInterface | undefined,
   alongside: readonly MoveRequest[],
@@ -89,7 +90,7 @@ const isReached = ({ reaches }: MigrationNetworkFacts): boolean => reaches.known
  * the networks after the first one that answers ping, because a network that is down costs a timeout.
  */
 async function withTcpTests(
-  world: World,
+  world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   paths: readonly MigrationNetworkFacts[],
   alongside: readonly MoveRequest[],
@@ -162,7 +163,7 @@ export function overNetwork(
 }
 
 async function tryPath(
-  world: World,
+  world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   own: MigrationInterface | undefined,
   migrationInterface: MigrationInterface,
@@ -192,7 +193,7 @@ async function tryPath(
 
 /** Every network carries Ethernet's standard size. Larger packets must be enabled on each switch. */
 async function jumboMtuOf(
-  world: World,
+  world: InformedWorld,
   host: HostName,
   own: string | undefined,
   signal: AbortSignal,
@@ -220,7 +221,7 @@ async function delayOf(
 
 /** Returns the smaller of the maximum TCP windows of sender and receiver. */
 async function windowOf(
-  world: World,
+  world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   signal: AbortSignal,
 ): Promise<number | undefined> {

@@ -6,7 +6,7 @@ import type { Fabric } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostFacts, HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readEvpnTables } from "../../network/evpn-tables.ts";
 import type { EvpnReading } from "../../network/evpn-tables.ts";
 import { fabricNow, placementsOf } from "../../network/fabric-now.ts";
@@ -39,7 +39,7 @@ interface DescribedVm {
 }
 
 export class PlanNetwork {
-  readonly #world: World;
+  readonly #world: InformedWorld;
   readonly #placements: Placements;
   readonly #down: ReadonlySet<string>;
   readonly #asked = new Map<VmId, DescribedVm | undefined>();
@@ -49,7 +49,7 @@ export class PlanNetwork {
   #hosts: Promise<HostReadings> | undefined;
   #view: PlanView | undefined;
 
-  constructor(world: World, snapshot: Snapshot) {
+  constructor(world: InformedWorld, snapshot: Snapshot) {
     this.#world = world;
     this.#placements = placementsOf(snapshot);
     const down = snapshot.hosts.filter(({ reach }) => reach.kind === "unreachable");

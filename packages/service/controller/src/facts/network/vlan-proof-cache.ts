@@ -3,10 +3,11 @@
  * networks without a recent result. A gap stays until a later test disproves it.
  */
 import { isConclusive } from "@trunkline/migration";
-import type { EarlierChecks, VlanProof } from "@trunkline/migration";
+import type { VlanProof } from "@trunkline/migration";
 import type { VmNic } from "@trunkline/model";
+import { Knowledge } from "../../knowledge/knowledge.ts";
+import type { PacketTest } from "../../knowledge/knowledge.ts";
 import { GuestTrafficTests } from "./guest-traffic.ts";
-import { RecentMap } from "../recent-map.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { forwardingUplinks, isConnected, placeOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
@@ -24,23 +25,17 @@ const limits = {
   vlanSpeakers: 3,
 } as const;
 
-interface Remembered {
-  readonly proof: VlanProof;
-  readonly atMs: number;
-  /** Consecutive VMs without a conclusive result. A silent VM proves nothing. */
-  readonly silentVms: number;
-}
-
 export class VlanProofCache {
   readonly guestTraffic: GuestTrafficTests;
-  /** The latest blocks about the network, by VM and target. */
-  readonly blocks = new RecentMap<EarlierChecks>();
   readonly #world: ProofWorld;
-  readonly #gaps = new RecentMap<Remembered>();
-  readonly #remembered = new RecentMap<Remembered>();
+  readonly #gaps: Map<string, PacketTest>;
+  readonly #remembered: Map<string, PacketTest>;
   readonly #underWay = new Map<string, Promise<unknown>>();
 
-  constructor(world: ProofWorld) {
+  /** @param knowledge by default, the results stay in this object. */
+  constructor(world: ProofWorld, { packetTests } = new Knowledge(world.clock)) {
+    this.#remembered = packetTests.last;
+    this.#gaps = packetTests.gaps;
     this.#world = world;
     this.guestTraffic = new GuestTrafficTests(world);
   }
@@ -85,7 +80,7 @@ export class VlanProofCache {
     });
   }
 
-  #isProof({ proof, atMs }: Remembered): boolean {
+  #isProof({ proof, atMs }: PacketTest): boolean {
     const hears = proof.hearsOthers?.target;
     const isAboutTarget = proof.strayVlan !== undefined || (hears?.known === true && !hears.value);
     const isHeard = proof.isHeard.known && proof.isHeard.value;

@@ -2,7 +2,8 @@ import { noHandoverRemark } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
-import type { HandoverFigures, Journal, World } from "@trunkline/ports";
+import type { HandoverFigures, Journal } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { reportOf } from "../report.ts";
 import { startMeter } from "../verify/link-meter.ts";
@@ -28,7 +29,7 @@ const limits = {
 
 /** The journal must contain the request as `queued`. @returns the report, which is also in the journal. */
 export async function transferAndVerify(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   judged: JudgedMove,
   observer: MoveObserver,
@@ -114,7 +115,7 @@ const followedBy = (verification: Verification, next: () => Promise<unknown>): V
   },
 });
 
-async function addQueues(world: World, { source, id }: MoveRequest, observer: MoveObserver): Promise<void> {
+async function addQueues(world: InformedWorld, { source, id }: MoveRequest, observer: MoveObserver): Promise<void> {
   const { ports, problems } = await world.addQueues(source, id, world.clock.deadline(limits.queuesMs));
   for (const why of problems)
     observer.remark(`the migration shares an uplink with other traffic without a separate queue: ${why}`);
@@ -122,7 +123,7 @@ async function addQueues(world: World, { source, id }: MoveRequest, observer: Mo
 }
 
 export async function settleInterrupted(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   { request, state, predicted }: { request: MoveRequest; state: MoveState; predicted: JudgedMove["predicted"] | null },
   observer: MoveObserver,
@@ -145,7 +146,7 @@ export async function settleInterrupted(
 }
 
 /** The guest runs, whether or not its agent can set the clock. */
-async function catchUpClock(world: World, { vm, guest }: MoveRequest, { runsOn }: MoveReport): Promise<void> {
+async function catchUpClock(world: InformedWorld, { vm, guest }: MoveRequest, { runsOn }: MoveReport): Promise<void> {
   if (runsOn === null || guest !== undefined) return;
   await world
     .hypervisor(runsOn)
@@ -154,7 +155,7 @@ async function catchUpClock(world: World, { vm, guest }: MoveRequest, { runsOn }
 }
 
 async function restoreOnSource(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   { vm, source }: MoveRequest,
   state: MoveState,
@@ -167,7 +168,7 @@ async function restoreOnSource(
 }
 
 async function figuresFromTarget(
-  world: World,
+  world: InformedWorld,
   request: MoveRequest,
   state: MoveState,
 ): Promise<TransferFigures | undefined> {
@@ -183,7 +184,7 @@ interface ArrivedMemory {
   readonly memoryInUseBytes?: number;
 }
 
-async function arrivedWith(world: World, { vm, target }: MoveRequest): Promise<ArrivedMemory> {
+async function arrivedWith(world: InformedWorld, { vm, target }: MoveRequest): Promise<ArrivedMemory> {
   try {
     const described = await world.hypervisor(target).describeVm(vm, world.clock.deadline(sharedLimits.questionMs));
     return described?.memoryInUseBytes === undefined ? {} : { memoryInUseBytes: described.memoryInUseBytes };

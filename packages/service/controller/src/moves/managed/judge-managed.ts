@@ -17,11 +17,12 @@ import {
 import { TrunklineError, holdsMemory } from "@trunkline/model";
 import type { ManagedVm, ManagerReading, MoveRequest, CheckResult, HostName } from "@trunkline/model";
 import { managedError } from "@trunkline/ports";
-import type { Journal, ManagedCluster, World } from "@trunkline/ports";
+import type { Journal, ManagedCluster } from "@trunkline/ports";
 import { RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { ManagedCopy } from "@trunkline/migration";
 import { evpnMoves } from "../../facts/network/evpn-moves.ts";
 import type { TaggedVm } from "../../facts/network/evpn-moves.ts";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readEvpnTables } from "../../network/evpn-tables.ts";
 import { askManagedFabric } from "../../network/fabric-view.ts";
 import type { FabricAnswer } from "../../plane/control-plane.ts";
@@ -43,7 +44,7 @@ export interface JudgedManagedMove extends Pick<
 }
 
 /** @throws manager.unknown if the manager was removed. */
-export function clusterOfMove(world: World, { manager, vmName }: MoveRequest): ManagedCluster {
+export function clusterOfMove(world: InformedWorld, { manager, vmName }: MoveRequest): ManagedCluster {
   const cluster = world.managedClusters?.().find(({ added }) => added.name === manager?.name);
   if (cluster !== undefined) return cluster;
   throw new TrunklineError("manager.unknown", `the manager ${manager?.name ?? ""} of ${vmName} was removed`);
@@ -54,7 +55,7 @@ const fabrics = new WeakMap<object, WeakMap<ManagerReading, Promise<FabricAnswer
 
 /** @throws vm.unknown, manager.unknown, manager.unreachable, host.managed. */
 export async function judgeManagedMove(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   asked: MoveRequest,
   context: Pick<MoveContext, "snapshot" | "alongside" | "planned" | "shareBps" | "planView">,

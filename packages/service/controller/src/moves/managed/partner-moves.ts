@@ -6,8 +6,9 @@ import { haPartners, managedMoveLimits } from "@trunkline/migration";
 import { moveId } from "@trunkline/model";
 import type { CheckResult, MoveRequest, Snapshot, VmObservation, VmPlace } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
-import type { Journal, ManagedView, World } from "@trunkline/ports";
+import type { Journal, ManagedView } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { clusterOfMove } from "./judge-managed.ts";
 import { recordObserved } from "./observed-moves.ts";
 
@@ -35,7 +36,7 @@ export function withoutCarriedRules(world: ManagedView, snapshot: Snapshot, vm: 
 }
 
 /** Gives an ID to each record in advance, so that no record is written twice after a crash. */
-export function withPartnerIds(world: World, request: MoveRequest, planned: readonly Arrival[]): MoveRequest {
+export function withPartnerIds(world: InformedWorld, request: MoveRequest, planned: readonly Arrival[]): MoveRequest {
   const { manager, target } = request;
   if (manager?.partners === undefined) return request;
   const partners = manager.partners.map((partner) =>
@@ -67,7 +68,7 @@ export async function asTakenAlong(journal: Journal, request: MoveRequest): Prom
 const alongText = ({ vmName }: MoveRequest): string => `the HA manager moved it together with ${vmName}`;
 
 export class PartnerWatch {
-  readonly #world: World;
+  readonly #world: InformedWorld;
   readonly #journal: Journal;
   readonly #request: MoveRequest;
   readonly #places = new Map<Partner, VmPlace>();
@@ -78,7 +79,7 @@ export class PartnerWatch {
     journal,
     request,
   }: {
-    readonly world: World;
+    readonly world: InformedWorld;
     readonly journal: Journal;
     readonly request: MoveRequest;
   }) {

@@ -7,7 +7,8 @@ import { managedStep } from "@trunkline/migration";
 import type { ManagedEffect, ManagedEvent, ManagedStart, MoveState } from "@trunkline/migration";
 import { TrunklineError, assert, defined, hostName, managerProductNames, messageOf } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, NetworkReport, Prediction, VmPlace } from "@trunkline/model";
-import type { Journal, ManagedMove, ManagerMigrations, ManagerTask, World } from "@trunkline/ports";
+import type { Journal, ManagedMove, ManagerMigrations, ManagerTask } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { MoveObserver } from "../../state/move-observer.ts";
 import { autoCancelFailure, reportOf } from "../report.ts";
 import { clusterOfMove } from "./judge-managed.ts";
@@ -20,7 +21,7 @@ const limits = {
 } as const;
 
 export interface ManagedRun {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly journal: Journal;
   readonly observer: MoveObserver;
   /** Aborting requests a cancellation. The result still arrives when the move is over. */
@@ -36,7 +37,7 @@ export interface ManagedRun {
 }
 
 /** @throws manager.unknown, manager.read-only, manager.login. */
-export function migrationsOf(world: World, request: MoveRequest): ManagerMigrations {
+export function migrationsOf(world: InformedWorld, request: MoveRequest): ManagerMigrations {
   const cluster = clusterOfMove(world, request);
   const { migrations } = cluster.manager();
   if (migrations !== undefined) return migrations;

@@ -2,9 +2,9 @@
 import { emptyFabric } from "@trunkline/fabric";
 import { known } from "@trunkline/migration";
 import type { CheckResult, MoveReport, MoveRequest, Unreached, VmDescription } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { hasArrived, testBothWays } from "../../facts/network/frame-test.ts";
 import { endOf } from "../../facts/network/vlan-proof-place.ts";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
@@ -18,7 +18,7 @@ const limits = {
 
 /** @returns the corrected report if the VM still runs on its target, and all tests pass now. */
 export async function askAgain(
-  world: World,
+  world: InformedWorld,
   request: MoveRequest,
   report: MoveReport,
   signal: AbortSignal,
@@ -51,7 +51,7 @@ export async function askAgain(
 }
 
 async function passes(
-  world: World,
+  world: InformedWorld,
   request: MoveRequest,
   vm: VmDescription,
   unreached: Unreached,
@@ -72,7 +72,11 @@ async function passes(
   }
 }
 
-async function answersPing(world: World, request: MoveRequest, { nic, addresses = [] }: Unreached): Promise<boolean> {
+async function answersPing(
+  world: InformedWorld,
+  request: MoveRequest,
+  { nic, addresses = [] }: Unreached,
+): Promise<boolean> {
   const watches = pointsFor(world, request)
     .filter(({ host }) => host !== request.target)
     .flatMap((point) => addresses.map((address) => point.ask(address, nic)));
@@ -81,7 +85,7 @@ async function answersPing(world: World, request: MoveRequest, { nic, addresses 
   return answers.includes(true);
 }
 
-async function answersSession(world: World, vm: VmDescription, signal: AbortSignal): Promise<boolean> {
+async function answersSession(world: InformedWorld, vm: VmDescription, signal: AbortSignal): Promise<boolean> {
   const session = await openSession(world, { vm, fabric: emptyFabric }, signal);
   if (session === undefined || !("end" in session)) return false;
   const isAnswered = await session.isAnswered(limits.answerMs);
@@ -90,7 +94,7 @@ async function answersSession(world: World, vm: VmDescription, signal: AbortSign
 }
 
 async function carriesFrames(
-  world: World,
+  world: InformedWorld,
   { source, target }: MoveRequest,
   { nics }: VmDescription,
   { nic: mac, vlan = 0, bytes }: Unreached,

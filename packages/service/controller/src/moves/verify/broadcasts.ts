@@ -5,15 +5,15 @@
 import type { MoveRequest } from "@trunkline/model";
 import { isConclusive } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
-import type { World } from "@trunkline/ports";
 import { inspectNics } from "../../facts/network/inspect-nics.ts";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { VlanProofCache } from "../../facts/network/vlan-proof-cache.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */
 export async function broadcastsReceived(
-  world: World,
+  world: InformedWorld,
   { vm, source, target }: MoveRequest,
   { vlanProofs }: { readonly vlanProofs: readonly Pick<VlanProof, "mac" | "isHeard">[] },
   signal: AbortSignal,

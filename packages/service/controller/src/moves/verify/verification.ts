@@ -1,7 +1,7 @@
 import { withConnectedNics } from "@trunkline/migration";
 import { hostName, messageOf } from "@trunkline/model";
 import type { CheckResult, ClientFigures, MoveRequest, Unreached } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
 import { openSession } from "./client-session.ts";
@@ -42,7 +42,7 @@ export interface Verification {
 }
 
 export async function startVerification(
-  world: World,
+  world: InformedWorld,
   { request, facts, predicted }: Pick<JudgedMove, "request" | "facts"> & Partial<Pick<JudgedMove, "predicted">>,
   signal: AbortSignal,
 ): Promise<Verification> {
@@ -128,7 +128,7 @@ export async function startVerification(
 
 /** Uses the VM's broadcasts if it answers nobody. */
 async function reachOf(
-  world: World,
+  world: InformedWorld,
   { request, facts }: Pick<JudgedMove, "request" | "facts">,
   received: readonly Reception[],
   signal: AbortSignal,
@@ -144,7 +144,7 @@ async function reachOf(
 
 /** Repeats QEMU's announcement (RARP) from the target, in case the first one was lost or the path was not ready. */
 async function announceAgain(
-  world: World,
+  world: InformedWorld,
   { vm, vmName, target }: MoveRequest,
   isMissed: boolean,
   signal: AbortSignal,
