@@ -1,61 +1,21 @@
 import { countText } from "./text/count-text.ts";
+import { propertiesOf } from "./check-tables/rules.ts";
 import type { CheckResult, Unknown } from "./records/check.ts";
 
 export const isBlocked = (checks: readonly CheckResult[]): boolean =>
   checks.some((check) => check.severity === "block");
 
-const networkRules: ReadonlySet<string> = new Set([
-  "bridge-firewall",
-  "bridge-mtu",
-  "bridge-present",
-  "frame-size",
-  "gateway-at-target",
-  "guest-vlan",
-  "mtu-path",
-  "network-filter",
-  "network-present",
-  "nic-device",
-  "port-group",
-  "reached",
-  "same-network",
-  "snapshot-only",
-  "vlan-heard",
-  "vlan-path",
-  "vlan-trunked",
-]);
-
-const dataRules: ReadonlySet<string> = new Set([
-  "disk-copy",
-  "disk-place",
-  "disk-reachable",
-  "disk-shared",
-  "drbd",
-  "host-file",
-  "shared-folder",
-  "snapshot-only",
-  "snapshots",
-  "storage-unrecognised",
-]);
-
-/** Warnings that the migration can crash the VM. */
-const crashRules: ReadonlySet<string> = new Set([
-  "parallel-failure",
-  "post-copy-recovery",
-  "tcg-dirty-race",
-  "tls-rekey",
-]);
+const isAbout = (topic: "network" | "data", { rule }: { readonly rule: string }): boolean =>
+  propertiesOf(rule).topics.includes(topic);
 
 /** True if the VM might crash or lose its disks. Load balancing and standby never take this risk. */
-export const isRisk = ({ rule, severity }: CheckResult): boolean =>
-  severity === "unknown"
-    ? rule === "cpu-compatible" || dataRules.has(rule)
-    : severity === "warn" && crashRules.has(rule);
+export const isRisk = ({ rule, severity }: CheckResult): boolean => propertiesOf(rule).risk === severity;
 
 /** Returns the checks that report a risk, and the network checks that warn or are unknown. */
 export const doubtsOf = (checks: readonly CheckResult[]): readonly CheckResult[] =>
   checks.filter(
     (check) =>
-      isRisk(check) || ((check.severity === "unknown" || check.severity === "warn") && networkRules.has(check.rule)),
+      isRisk(check) || ((check.severity === "unknown" || check.severity === "warn") && isAbout("network", check)),
   );
 
 /** Groups the unknown checks of VMs by their topic. Every summary that allows a move shows the result. */
@@ -66,9 +26,9 @@ export function unknownsOf(
     checks.filter(({ severity }) => severity === "unknown").map(({ rule }) => ({ vm, rule })),
   );
   const topics = [
-    ["network", found.filter(({ rule }) => networkRules.has(rule))],
-    ["data", found.filter(({ rule }) => dataRules.has(rule))],
-    ["other", found.filter(({ rule }) => !networkRules.has(rule) && !dataRules.has(rule))],
+    ["network", found.filter((one) => isAbout("network", one))],
+    ["data", found.filter((one) => isAbout("data", one))],
+    ["other", found.filter((one) => !isAbout("network", one) && !isAbout("data", one))],
   ] as const;
   return topics
     .filter(([, members]) => members.length > 0)

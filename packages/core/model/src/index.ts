@@ -4,6 +4,7 @@ export * from "./assert.ts";
 export * from "./balance.ts";
 export type * from "./bulk-record.ts";
 export * from "./check.ts";
+export * from "./check-tables/rules.ts";
 export * from "./check-tables/tables.ts";
 export * from "./cluster-event.ts";
 export * from "./text/count-text.ts";

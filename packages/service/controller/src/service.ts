@@ -52,7 +52,7 @@ import { MoveEvents } from "./state/move-events.ts";
 import { MoveQueue } from "./moves/move-queue.ts";
 import { MoveRequests } from "./moves/move-requests.ts";
 import { startVerdicts } from "./moves/planned-verdict.ts";
-import type { RestartCircumstances, VerdictOptions } from "./moves/planned-verdict.ts";
+import type { VerdictOptions } from "./moves/planned-verdict.ts";
 import { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
@@ -208,8 +208,8 @@ export class Service implements ControlPlane {
       snapshot: () => cluster.own(),
       refreshHosts: async (some: readonly HostName[]) =>
         void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)])),
-      startVerdicts: (restart?: RestartCircumstances) =>
-        startVerdicts({ ...context(), snapshot: cluster.own(), ...restart }),
+      startVerdicts: (purpose: "start" | "restart") =>
+        startVerdicts({ ...context(), snapshot: cluster.own() }, purpose),
       storeProblem: () => options.storeProblem?.()?.why,
       second: new SecondDefinitions(world),
       wakeFor,
@@ -278,10 +278,12 @@ export class Service implements ControlPlane {
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
     const placements = new PlacementTracker({ ...shared, ...withManaged });
+    this.moves = new MoveRequests({ ...planning, ...withManaged });
     const vms = new VmController({
       ...shared,
       placements,
       failover,
+      moves: this.moves,
       diskMoveOf: (vm) => diskQueue.begunOf(vm)?.request,
       isAsleep: (host) => power.controller.phaseOf(host) === "asleep",
     });
@@ -341,7 +343,6 @@ export class Service implements ControlPlane {
       failover: outlivesProcess ? failover : undefined,
     });
     this.vms = vms;
-    this.moves = new MoveRequests({ ...planning, ...withManaged });
     this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, queue, maxMoves: options.maxMoves });
     this.diskMoves = new DiskMoveRequests({ ...shared, diskQueue });
     this.moveEvents = moveEvents;

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
+import { rulesWith } from "@trunkline/model";
 import { expect, it } from "vitest";
 import type { CheckResult } from "@trunkline/model";
-import { acceptBlocks, bindingRules } from "./accepted.ts";
+import { acceptBlocks } from "./accepted.ts";
 
-const result = (rule: string, severity: CheckResult["severity"]): CheckResult => ({
+const result = (rule: CheckRule, severity: CheckResult["severity"]): CheckResult => ({
   rule,
   severity,
   subject: "web1",
@@ -31,5 +32,5 @@ it("checks that do not block stay unchanged", () => {
 it("the manual lists the rules that cannot be accepted", () => {
   const page = readFileSync(new URL("../../../../../docs/reference/checks.md", import.meta.url), "utf8");
   const [, list = ""] = /the migration's record keeps\. (.*?) cannot be accepted/s.exec(page) ?? [];
-  expect([...list.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule)).toEqual(bindingRules);
+  expect([...list.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule ?? "").toSorted()).toEqual(rulesWith("binding"));
 });

@@ -40,7 +40,7 @@ const cases: readonly CheckCase[] = [
 ];
 
 const order: readonly Severity[] = ["block", "warn", "unknown", "pass"];
-const worstOf = (results: readonly CheckResult[], rule: string): Severity | "silent" =>
+const worstOf = (results: readonly CheckResult[], rule: CheckRule): Severity | "silent" =>
   order.find((severity) => results.some((result) => result.rule === rule && result.severity === severity)) ?? "silent";
 
 describe("checks", () => {
@@ -169,7 +169,7 @@ describe("a start", () => {
 });
 
 describe("findings of the fabric", () => {
-  const finding = (rule: string, severity: Severity, subject: string): CheckResult => ({
+  const finding = (rule: CheckRule, severity: Severity, subject: string): CheckResult => ({
     rule,
     severity,
     subject,

@@ -2,10 +2,13 @@
  * Checks whether a VM can run on a host. Returns the reasons and fixes, worst first. Migrations, plans, failover and
  * `vm start` use the same checks.
  */
+import { propertiesOf } from "@trunkline/model";
 import type { CheckResult, Severity } from "@trunkline/model";
 import { bridgesForward } from "./network/bridge-path.ts";
 import { cpuCompatible, emulatorAgrees, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
+import { withTargetVlans } from "./network/nic-network.ts";
+import { nextStartPossible, restartLosses } from "./next-start.ts";
 import { disksCopied, disksNotShared, encryptedDisksCopied } from "./storage/disk-copy.ts";
 import { distance } from "./network/distance.ts";
 import type { MoveFacts } from "./facts.ts";
@@ -17,7 +20,6 @@ import { hostPathsOnTarget } from "./host-paths.ts";
 import { backingFilesTravel } from "./storage/image-contents.ts";
 import { listenersOpen } from "./listening.ts";
 import { migrationNetwork } from "./network/migration-network.ts";
-import { nextStartPossible } from "./next-start.ts";
 import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
@@ -28,6 +30,39 @@ import { disksReachable } from "./storage/storage.ts";
 import { variablesNotOverwritten } from "./storage/uefi-variables.ts";
 import { knownProblems } from "./version-checks.ts";
 import { comparedWithPackets, vlansReachTarget } from "./network/vlan-verdict.ts";
+
+/**
+ * `stopped-move`: a VM that is off is kept on the target. `start`: its definition moves, and it starts there. `restart`:
+ * it starts from the backup of its definition, because its host has failed.
+ */
+export type Purpose = "migration" | "stopped-move" | "start" | "restart";
+
+/** @param others results that need more than the facts, such as those of placement rules. */
+export function checkVm(
+  purpose: Purpose,
+  facts: MoveFacts,
+  others: readonly CheckResult[] = [],
+): readonly CheckResult[] {
+  switch (purpose) {
+    case "migration":
+      return checkMove(facts, others);
+    case "stopped-move":
+      return worstFirst([
+        definitionLocation(facts),
+        noOtherJob(facts),
+        ...checkVm("start", facts, others).map(whileOff),
+      ]);
+    case "start":
+      return worstFirst([...snapshotsTravel(facts), ...checkStart(facts, others)]);
+    case "restart":
+      return checkStart(facts, [...others, ...restartLosses(facts)]).filter(
+        ({ rule }) => propertiesOf(rule).applies !== "planned",
+      );
+  }
+}
+
+const whileOff = (check: CheckResult): CheckResult =>
+  check.severity === "block" && propertiesOf(check.rule).applies === "running" ? { ...check, severity: "warn" } : check;
 
 export function checkMove(facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] {
   const results = [vmLocation(facts), ...checkPlace(facts), ...checkTransfer(facts)];
@@ -53,28 +88,9 @@ export function checkStart(facts: MoveFacts, others: readonly CheckResult[] = []
   ];
   const stored = nextStartPossible(facts, "block", results);
   const ofStarts = (found: readonly CheckResult[]): CheckResult[] =>
-    found.filter(({ rule }) => !rulesOfTransfers.has(rule)).map((check) => atStart(facts, check));
+    found.filter(({ rule }) => propertiesOf(rule).applies !== "live").map((check) => atStart(facts, check));
   return withOthers(facts, ofStarts([...results, ...stored, ...notChecked(facts, results)]), ofStarts(others));
 }
-
-/** Checks whether a VM that is off can be kept on another host, and started there when the host has room. */
-export function checkStoppedMove(facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] {
-  const later = checkStart(facts, others).map((check) =>
-    rulesOfLaterStart.has(check.rule) && check.severity === "block" ? { ...check, severity: "warn" as const } : check,
-  );
-  return worstFirst([definitionLocation(facts), noOtherJob(facts), ...snapshotsTravel(facts), ...later]);
-}
-
-export const checkStopAndStart = (facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] =>
-  worstFirst([...snapshotsTravel(facts), ...checkStart(facts, others)]);
-
-const rulesOfLaterStart: ReadonlySet<string> = new Set([
-  "memory-fits",
-  "huge-pages",
-  "cpu-reservation",
-  "vsock-cid",
-  "host-device",
-]);
 
 const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   targetReachable(facts),
@@ -91,7 +107,7 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...clockKept(facts),
   ...sharedFoldersOnTarget(facts),
   ...nicsAttachable(facts),
-  ...vlansReachTarget({ ...facts, vm: withConnectedNics(facts.vm) }),
+  ...vlansReachTarget({ ...facts, vm: withConnectedNics(withTargetVlans(facts)) }),
   ...guestTrafficPasses(facts),
   ...bridgesForward(facts),
 ];
@@ -110,31 +126,27 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   ...distance(facts),
 ];
 
-const rulesOfTransfers: ReadonlySet<string> = new Set([
-  "block-job",
-  "connection-tracking",
-  "spanning-tree",
-  "not-migratable",
-  "virtiofs",
-  "shared-memory",
-  "move-network",
-  "move-bandwidth",
-  "move-limits",
-  "batch-order",
-]);
-
 /**
- * A start cannot be undone, and nothing else protects the disks, so a disk that may be the wrong one blocks. A guest
+ * A start cannot be undone, and nothing else protects the disks, so a disk or folder that may be the wrong one blocks. A guest
  * that starts again gets the CPU of its definition, which may have fewer features than the current one. It also
  * gets new security labels.
  */
-function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckResult {
+function atStart({ vm, source, target, disks }: MoveFacts, check: CheckResult): CheckResult {
   if (check.rule === "cpu-compatible" && openEndedCpuModes.includes(vm.cpuModel ?? ""))
     return { ...check, severity: "pass", message: `the guest gets the CPU of ${target} when it starts` };
   if (check.rule === "cpu-compatible" && check.severity === "block") return { ...check, severity: "unknown" };
   const hasGeneratedLabels = vm.needs?.securityLabels?.every(({ isGenerated }) => isGenerated) === true;
   if (check.rule === "security-driver" && check.severity === "block" && hasGeneratedLabels)
     return { ...check, severity: "warn", message: `${check.message}; the VM would start without this protection` };
+  if (check.rule === "tpm" && vm.needs?.tpmBackend !== "emulator")
+    return {
+      ...check,
+      rule: "host-device",
+      severity: "block",
+      message: `the TPM of ${vm.name} belongs to ${source}, and its keys stay there`,
+      fix: "remove the TPM if the guest can start without its keys",
+    };
+  if (check.rule === "shared-folder" && check.severity === "unknown") return { ...check, severity: "block" };
   if (check.rule !== "disk-reachable") return check;
   const disk = vm.disks.find((one) => check.subject === `${vm.name}/${one.target}`);
   const policy = vm.needs?.optionalMedia?.find((medium) => medium.target === disk?.target)?.policy;

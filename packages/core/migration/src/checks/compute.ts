@@ -1,4 +1,4 @@
-import { commandLine, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
+import { commandLine, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -33,12 +33,13 @@ export const cpuFix = ({ source, target }: MoveFacts): string =>
   `give the VM a CPU model that both hosts offer: ${commandLine`trunkline host baseline ${source} ${target}`}`;
 
 /** Checks whose blocks explain a refusal of QEMU better than its own words. */
-const rulesOfBlockers: ReadonlySet<string> = new Set(["not-migratable", "host-device", "virtiofs", "shared-memory"]);
-
 export function emulatorAgrees({ vm, emulator }: MoveFacts, others: readonly CheckResult[]): readonly CheckResult[] {
-  if (emulator === undefined || others.some(({ rule, severity }) => severity === "block" && rulesOfBlockers.has(rule)))
+  if (
+    emulator === undefined ||
+    others.some(({ rule, severity }) => severity === "block" && propertiesOf(rule).stopsQemu === true)
+  )
     return [];
-  const about = { rule: "not-migratable", subject: vm.name };
+  const about = { rule: "not-migratable", subject: vm.name } as const;
   if (!emulator.known)
     return [
       { ...about, severity: "unknown", message: `QEMU did not say whether it can migrate the VM: ${emulator.why}` },

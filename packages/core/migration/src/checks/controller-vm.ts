@@ -7,7 +7,7 @@ import type { MoveFacts } from "./facts.ts";
 
 export function controllerVm({ vm, source, target, controllerVm: own }: MoveFacts): readonly CheckResult[] {
   if (own === undefined) return [];
-  const about = { rule: "controller-vm", subject: vm.name };
+  const about = { rule: "controller-vm", subject: vm.name } as const;
   if (own.hasPeerUri)
     return [
       {

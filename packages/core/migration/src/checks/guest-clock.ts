@@ -8,7 +8,7 @@ type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 /** libvirt accepts a difference of 250 parts per million (qemuProcessStartValidateTSC). */
 const tscTolerance = 250e-6;
 
-const about = ({ vm }: MoveFacts) => ({ rule: "guest-clock", subject: vm.name });
+const about = ({ vm }: MoveFacts) => ({ rule: "guest-clock", subject: vm.name }) as const;
 
 export const clockKept = (facts: MoveFacts): readonly CheckResult[] =>
   [timeZone(facts), counter(facts)].flatMap((verdict) =>

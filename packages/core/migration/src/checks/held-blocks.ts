@@ -1,5 +1,6 @@
 /** Keeps a block about the target's network in force while the facts that could disprove it cannot be read. */
-import type { CheckResult, CheckRule } from "@trunkline/model";
+import { rulesWith } from "@trunkline/model";
+import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeOfNic } from "./network/nic-facts.ts";
 import type { FrameTest, VlanProof } from "./network/nic-facts.ts";
@@ -9,26 +10,13 @@ export interface EarlierChecks {
   readonly checks: readonly CheckResult[];
 }
 
-/** The checks that depend on the shell of a host. */
-export const heldRules: readonly string[] = [
-  "bridge-firewall",
-  "bridge-mtu",
-  "bridge-present",
-  "frame-size",
-  "guest-vlan",
-  "nic-device",
-  "same-network",
-  "vlan-heard",
-  "vlan-trunked",
-] satisfies readonly CheckRule[];
-
 /** Returns the checks for which the facts can disprove no earlier block. */
 export function rulesInDoubt(facts: MoveFacts): readonly string[] {
   const { vm, vlanProofs, guestTraffic = [], bridgePaths = [] } = facts;
   const nics = vm.nics.filter(({ isLinkDown }) => isLinkDown !== true);
   const isUnread = (networking: MoveFacts["targetNetworking"]): boolean =>
     networking.unread.linux !== undefined && nics.some((nic) => bridgeOfNic(nic, networking) === undefined);
-  if (isUnread(facts.targetNetworking)) return heldRules;
+  if (isUnread(facts.targetNetworking)) return rulesWith("held");
   const isOpen = (test: FrameTest | undefined): boolean =>
     test !== undefined && !(test.arrives.known && test.arrives.value);
   const hasUnreadPorts = nics.some((nic) =>
@@ -67,16 +55,10 @@ export function heldBlocks(
     return rule === "vlan-heard" && wasConfigured && passes("vlan-trunked");
   };
   return checks
-    .filter((check) => isProvenBlock(check) && inDoubt.includes(check.rule))
+    .filter((check) => check.severity === "block" && check.isPrecaution !== true && inDoubt.includes(check.rule))
     .filter((check) => !severitiesOf(check.rule).includes("block") && !isDisproved(check))
     .map((check) => ({ ...check, message: heldText(check.message, at) }));
 }
-
-/** Ends the message of a doubt that blocks only optional migrations. */
-export const optionalRiskMark = "; load balancing and standby do not take this risk";
-
-const isProvenBlock = ({ severity, message }: CheckResult): boolean =>
-  severity === "block" && !message.endsWith(optionalRiskMark);
 
 const heldMark = ", and nothing has disproved it since";
 

@@ -25,18 +25,20 @@ export function equipmentOnTarget(facts: MoveFacts): readonly CheckResult[] {
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 interface Question {
-  readonly rule: string;
+  readonly rule: CheckRule;
   readonly judge: (facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment) => Verdict;
 }
 
 const questionsOf = (needs: VmNeeds): readonly Question[] => [
-  ...(needs.tpmBackend === undefined ? [] : [{ rule: "tpm", judge: tpmOffered }]),
-  ...(needs.securityLabels === undefined ? [] : [{ rule: "security-driver", judge: securityDriversActive }]),
-  ...(needs.hostCpus.length === 0 ? [] : [{ rule: "cpu-pinning", judge: cpusOnTarget }]),
-  ...(needs.hostNumaNodes.length === 0 ? [] : [{ rule: "numa-nodes", judge: numaNodesOnTarget }]),
-  ...(needs.hugePageKiB === undefined ? [] : [{ rule: "huge-pages", judge: hugePagesFree }]),
-  ...(needs.secrets.length === 0 ? [] : [{ rule: "libvirt-secret", judge: secretsOnTarget }]),
-  ...(valuesOf(needs, "network-filter").length === 0 ? [] : [{ rule: "network-filter", judge: filtersOnTarget }]),
+  ...(needs.tpmBackend === undefined ? [] : [{ rule: "tpm" as const, judge: tpmOffered }]),
+  ...(needs.securityLabels === undefined ? [] : [{ rule: "security-driver" as const, judge: securityDriversActive }]),
+  ...(needs.hostCpus.length === 0 ? [] : [{ rule: "cpu-pinning" as const, judge: cpusOnTarget }]),
+  ...(needs.hostNumaNodes.length === 0 ? [] : [{ rule: "numa-nodes" as const, judge: numaNodesOnTarget }]),
+  ...(needs.hugePageKiB === undefined ? [] : [{ rule: "huge-pages" as const, judge: hugePagesFree }]),
+  ...(needs.secrets.length === 0 ? [] : [{ rule: "libvirt-secret" as const, judge: secretsOnTarget }]),
+  ...(valuesOf(needs, "network-filter").length === 0
+    ? []
+    : [{ rule: "network-filter" as const, judge: filtersOnTarget }]),
 ];
 
 const valuesOf = ({ references = [] }: VmNeeds, kind: VmReferenceKind): readonly string[] => [
@@ -195,7 +197,7 @@ function filtersOnTarget(facts: MoveFacts, needs: VmNeeds, equipment: HostEquipm
 /** The kernel gives each context ID of a vsock device to one VM only. */
 function vsockFree({ vm, target, targetVsockIds }: MoveFacts, needs: VmNeeds): readonly CheckResult[] {
   return valuesOf(needs, "vsock-cid").map((cid): CheckResult => {
-    const about = { rule: "vsock-cid", subject: `${vm.name}/vsock` };
+    const about = { rule: "vsock-cid", subject: `${vm.name}/vsock` } as const;
     if (targetVsockIds?.known !== true)
       return {
         ...about,

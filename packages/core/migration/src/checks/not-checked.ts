@@ -4,7 +4,7 @@ import type { CheckResult, VmReferenceKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
 /** The rules for each kind of reference. A reference is covered only if one of its rules has reported something. */
-const coveredBy: Readonly<Record<VmReferenceKind, readonly string[]>> = {
+const coveredBy: Readonly<Record<VmReferenceKind, readonly CheckRule[]>> = {
   file: ["host-file"],
   "created-file": ["host-file"],
   folder: ["host-file"],

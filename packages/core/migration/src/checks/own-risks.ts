@@ -4,14 +4,18 @@ import type { CheckResult } from "@trunkline/model";
 import { worstFirst } from "./checks.ts";
 import { cpuFix, openEndedCpuModes } from "./compute.ts";
 import type { MoveFacts } from "./facts.ts";
-import { optionalRiskMark } from "./held-blocks.ts";
 import { leavesProvenVlan } from "./network/vlan-trunked.ts";
 
 /** Load balancing and standby are optional, so they risk neither the VM nor a network that is known to work. */
 export function withoutOptionalRisks(facts: MoveFacts, checks: readonly CheckResult[]): readonly CheckResult[] {
   return checks.map((check) =>
     isRisk(check) || (check.rule === "vlan-trunked" && check.severity === "unknown" && leavesProvenVlan(facts))
-      ? { ...check, severity: "block", message: check.message + optionalRiskMark }
+      ? {
+          ...check,
+          severity: "block",
+          isPrecaution: true,
+          message: `${check.message}; load balancing and standby do not take this risk`,
+        }
       : check,
   );
 }
@@ -28,7 +32,13 @@ export function withoutOwnRisks(
     const isOwnRisk =
       rule === "cpu-compatible" ? isUnguarded && severity === "unknown" : rule === "tls-rekey" && chooses.transport;
     return isOwnRisk
-      ? { ...check, severity: "block", message: `${message}. Trunkline does not take this risk by itself`, fix }
+      ? {
+          ...check,
+          severity: "block",
+          isPrecaution: true,
+          message: `${message}. Trunkline does not take this risk by itself`,
+          fix,
+        }
       : check;
   });
   return worstFirst(judged);

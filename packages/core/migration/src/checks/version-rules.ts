@@ -7,7 +7,7 @@ import type { Version, VmSnapshot } from "@trunkline/model";
 import type { ImageMount, MoveFacts } from "./facts.ts";
 
 export interface VersionRule {
-  readonly rule: string;
+  readonly rule: CheckRule;
   /** Affected releases of libvirt and QEMU. All entries must match. Empty: all releases are affected. */
   readonly releases: readonly AffectedReleases[];
   /** `unknown`: the facts do not show whether the VM or the move is affected. */

@@ -4,7 +4,7 @@ import type { CheckResult } from "@trunkline/model";
 import { checkDiskMove } from "../disk-move/checks.ts";
 import type { DiskMoveFacts } from "../disk-move/checks.ts";
 import { diskCopied } from "./cases/storage.fixture.ts";
-import { checkMove, checkStart, checkStoppedMove } from "./checks.ts";
+import { checkMove, checkStart, checkVm } from "./checks.ts";
 import { disk, facts, noNeeds, proof, vm } from "./facts.fixture.ts";
 import type { MoveFacts } from "./facts.ts";
 import { known, unknown } from "./known.ts";
@@ -24,24 +24,26 @@ it("a sleeping guest must be woken before a migration", () => {
 it("snapshots that only the image knows block a live copy, but travel with a stopped VM", () => {
   const images = new Map([["vda", known({ backingChain: [], snapshots: ["before"] })]]);
   expect(problems(checkMove({ ...copied, images }))).toEqual(only(/^block snapshots: .*: before$/));
-  expect(problems(checkStoppedMove({ ...copied, ...off, images }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...copied, ...off, images }))).toEqual([]);
 });
 
 it("a stopped linked clone is not copied", () => {
   const disks = copied.vm.disks.map((one) => ({ ...one, backingChain: [file("/vms/base.qcow2")] }));
   const clone = { ...copied, ...off, vm: vm({ disks }) };
-  expect(problems(checkStoppedMove(clone))).toEqual(only(/^block disk-copy: .* has a backing file/));
+  expect(problems(checkVm("stopped-move", clone))).toEqual(only(/^block disk-copy: .* has a backing file/));
 });
 
 it("a stopped VM does not move while its backing files are unknown", () => {
   const images = new Map([["vda", unknown("permission denied")]]);
-  expect(problems(checkStoppedMove(facts({ ...off, images })))).toEqual(only(/^block disk-reachable: .*backing files/));
+  expect(problems(checkVm("stopped-move", facts({ ...off, images })))).toEqual(
+    only(/^block disk-reachable: .*backing files/),
+  );
 });
 
 it("the copied disk of a stopped VM counts as checked", () => {
   const references = [{ owner: "disk vda", place: "disk:file/source@file", kind: "disk", value: "/vms/a" }] as const;
   const described = { ...copied.vm, needs: { ...noNeeds, references } };
-  expect(problems(checkStoppedMove({ ...copied, ...off, vm: described }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...copied, ...off, vm: described }))).toEqual([]);
 });
 
 it("a medium that only the stored definition needs warns in a migration, and blocks a start", () => {
@@ -98,7 +100,7 @@ it.each<[string, Partial<DiskMoveFacts>, RegExp]>([
 it("an encrypted disk is copied only while its VM is off", () => {
   const encrypted = { ...copied, vm: vm({ disks: copied.vm.disks.map((one) => ({ ...one, isEncrypted: true })) }) };
   expect(problems(checkMove(encrypted))).toEqual(only(/^block disk-encrypted: /));
-  expect(problems(checkStoppedMove({ ...encrypted, ...off }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...encrypted, ...off }))).toEqual([]);
 });
 
 it("a volume is copied only into a pool of the same name", () => {

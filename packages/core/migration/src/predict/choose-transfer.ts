@@ -68,7 +68,7 @@ export function chooseTransfer(
     message: string,
     fix?: string,
   ): TransferChoice => {
-    const check = { rule: "convergence", severity, subject, message, fix };
+    const check = { rule: "convergence", severity, subject, message, fix } as const;
     return { plan: choice.plan, predicted: { ...choice.predicted, transport }, check };
   };
   if (isImpossible === true) {

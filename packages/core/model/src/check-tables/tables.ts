@@ -16,8 +16,3 @@ export const checkTables = {
   ...hostTables,
   ...verificationTables,
 };
-
-type Tables = typeof checkTables;
-
-/** Name of a check that has a row. */
-export type CheckRule = { [Name in keyof Tables]: keyof Tables[Name] }[keyof Tables];

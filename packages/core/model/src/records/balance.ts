@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { unknownsField } from "./check.ts";
 import { predictionSchema } from "./prediction.ts";
 import { hostNameText, record, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
@@ -122,3 +123,25 @@ export const rulePreviewSchema = record("RulePreview", {
     .describe("VMs that would migrate because of the new rule. The plan recommends the others without the rule, too."),
 });
 export interface RulePreview extends RecordOf<typeof rulePreviewSchema> {}
+
+const vmTarget = z.object({
+  host: hostNameText,
+  gain: z
+    .number()
+    .nullable()
+    .describe("Change of the score. Negative: the current host is better. null: the VM cannot run there."),
+  after: pressure.nullable(),
+  obstacle: z.string().nullable(),
+});
+export interface VmTarget extends RecordOf<typeof vmTarget> {}
+
+export const vmTargetsSchema = record("VmTargets", {
+  vm: vmIdText,
+  name: z.string(),
+  host: hostNameText,
+  here: pressure,
+  why: z.array(z.string()),
+  targets: z.array(vmTarget).describe("Possible targets, best first. Unsuitable hosts are last."),
+  unknowns: unknownsField,
+});
+export interface VmTargets extends RecordOf<typeof vmTargetsSchema> {}

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import type { CheckRule } from "../check-tables/rules.ts";
+import type { ErrorCode } from "../errors.ts";
 import { hostNameText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
@@ -6,13 +8,17 @@ import type { RecordOf } from "./record.ts";
 const severity = z.enum(["pass", "warn", "block", "unknown"]);
 export type Severity = z.output<typeof severity>;
 
+/** The code can report only declared rules and errors. Records of other versions may have other names. */
+const ruleName = z.string() as unknown as z.ZodType<CheckRule | ErrorCode>;
+
 export const checkSchema = record("Check", {
-  rule: z.string().describe("Stable name of the check, such as `vlan-trunked`. `trunkline help checks` lists them."),
+  rule: ruleName.describe("Stable name of the check, such as `vlan-trunked`. `trunkline help checks` lists them."),
   severity: severity.describe("`unknown`: the data for the check could not be read."),
   subject: z.string().describe("The affected VM, host or port (`switch/port`)."),
   message: z.string(),
   restsOn: z.string().optional().describe("For a pass with limited evidence: what was read, and what is not known."),
   fix: z.string().optional(),
+  isPrecaution: z.boolean().optional().describe("The block is only a risk that automation does not take."),
 });
 export interface CheckResult extends RecordOf<typeof checkSchema> {}
 

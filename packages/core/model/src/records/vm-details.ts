@@ -66,6 +66,10 @@ const nic = z.object({
     ),
   isLinkDown: z.boolean().optional().describe("The link of the NIC is set to down, so the NIC carries no traffic."),
   vlans: z.array(z.number()).describe("VLANs of the NIC. Empty: untagged."),
+  inheritsVlans: z
+    .boolean()
+    .optional()
+    .describe("The VLANs come from the libvirt network, so each host chooses them again."),
   isTrunk: z.boolean(),
   mtu: z.number().optional(),
   kind: z.string(),

@@ -25,7 +25,7 @@ describe("versions", () => {
 
 describe("a list of checks", () => {
   const check = (severity: "pass" | "warn" | "block" | "unknown") => ({
-    rule: "r",
+    rule: "tpm" as const,
     severity,
     subject: "s",
     message: "m",

@@ -210,7 +210,7 @@ describe("a host that a VM left recently", () => {
 });
 
 describe("results of checks", () => {
-  const block: CheckResult = { rule: "cpu", severity: "block", subject: "vm1", message: "no" };
+  const block: CheckResult = { rule: "cpu-compatible", severity: "block", subject: "vm1", message: "no" };
 
   it("are used by the next search: a search recommends no moves that were checked after it began", () => {
     const verdicts = new KnownVerdicts();

@@ -27,7 +27,7 @@ function settle(checksOf: (question: PlacementQuestion) => readonly CheckResult[
   return { plan: search.plan(), asked };
 }
 
-const check = (rule: string, severity: CheckResult["severity"]): readonly CheckResult[] => [
+const check = (rule: CheckRule, severity: CheckResult["severity"]): readonly CheckResult[] => [
   { rule, severity, subject: "a host", message: "made up" },
 ];
 

@@ -2,7 +2,9 @@
  * Lists possible targets of a VM with their gain, and explains its current place. Uses the rules and the score of load
  * balancing. Pure.
  */
-import type { VmId, VmTarget, VmTargets } from "@trunkline/model";
+import { doubtsOf, unknownsOf } from "@trunkline/model";
+import type { CheckResult, HostName, VmId, VmTarget, VmTargets } from "@trunkline/model";
+import type { VerdictOf } from "../placement/place-vms.ts";
 import { ruleText } from "../rules/rule-text.ts";
 import { clusterOf } from "./cluster.ts";
 import type { BalanceCluster, ClusterInput } from "./cluster.ts";
@@ -12,10 +14,10 @@ import { withGroups } from "./vm-groups.ts";
 import { fullnessPoints } from "./points-lost.ts";
 
 /**
- * Lists the possible targets of a VM, or returns undefined if no such VM is running. Checks on the hosts may still rule
- * out a target.
+ * Lists the possible targets of a VM, or returns undefined if no such VM is running.
+ * @param verdictOf absent for a saved snapshot, whose hosts cannot be checked.
  */
-export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined {
+export function targetsOf(input: ClusterInput, id: VmId, verdictOf?: VerdictOf): VmTargets | undefined {
   const cluster = withGroups(clusterOf(input), input.resting);
   const index = cluster.vms.findIndex(({ vm, others }) => [vm, ...others].some((one) => one.id === id));
   const { vm: first, others = [] } = cluster.vms[index] ?? {};
@@ -25,7 +27,11 @@ export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined 
   const vms = cluster.vms.map((each, at) => (at === index ? { ...each, resting: null } : each));
   const table = new PressureTable({ ...cluster, vms }, noConstraints);
   const host = cluster.hosts.findIndex(({ name }) => name === vm.host);
-  const targets = index < 0 ? [] : ranked(cluster, table, index);
+  const checksOn = (target: HostName): readonly CheckResult[] => verdictOf?.(id, target)?.checks ?? [];
+  const targets = index < 0 ? [] : withChecks(ranked(cluster, table, index), checksOn);
+  const unknowns = unknownsOf(
+    targets.flatMap((one) => (one.obstacle === null ? { vm: vm.name, checks: checksOn(one.host) } : [])),
+  );
   const companions = [first, ...others].flatMap((one) => (one === undefined || one.id === id ? [] : [one.name]));
   const groupText = companions.length === 0 ? [] : [`${companions.join(", ")} must migrate together with it`];
   const detour = index < 0 ? undefined : table.detourOf(index, host);
@@ -36,7 +42,7 @@ export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined 
     ...groupText,
     ...bestOf(targets),
   ];
-  return { vm: id, name: vm.name, host: vm.host, here: pressureOf(table, host), why: reasons, targets };
+  return { vm: id, name: vm.name, host: vm.host, here: pressureOf(table, host), why: reasons, targets, unknowns };
 }
 
 function ranked({ hosts }: BalanceCluster, table: PressureTable, vm: number): readonly VmTarget[] {
@@ -56,6 +62,21 @@ function ranked({ hosts }: BalanceCluster, table: PressureTable, vm: number): re
     })
     .filter((target) => target !== undefined)
     .toSorted((one, other) => (other.gain ?? -Infinity) - (one.gain ?? -Infinity) || byFreeCapacity(one, other));
+}
+
+/** Puts proven hosts first, as the choice of a target does, and blocked hosts last. */
+function withChecks(
+  targets: readonly VmTarget[],
+  checksOn: (host: HostName) => readonly CheckResult[],
+): readonly VmTarget[] {
+  const rankOf = ({ host, obstacle }: VmTarget): number =>
+    obstacle === null ? doubtsOf(checksOn(host)).length : Number.MAX_SAFE_INTEGER;
+  return targets
+    .map((target) => {
+      const block = checksOn(target.host).find(({ severity }) => severity === "block");
+      return block === undefined ? target : { host: target.host, gain: null, after: null, obstacle: block.message };
+    })
+    .toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
 function byFreeCapacity({ after: one }: VmTarget, { after: other }: VmTarget): number {

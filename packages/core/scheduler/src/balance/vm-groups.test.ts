@@ -45,7 +45,7 @@ describe("a group that must be together", () => {
     const verdicts = new KnownVerdicts();
     const refused = {
       ...passes,
-      checks: [{ rule: "x", severity: "block", subject: "x", message: "no", fix: "" }] as const,
+      checks: [{ rule: "vlan-trunked", severity: "block", subject: "x", message: "no", fix: "" }] as const,
     };
     for (const number of [1, 2, 3])
       for (const { name } of hosts) verdicts.add(vmNumber(number), name, number === 3 ? refused : passes);

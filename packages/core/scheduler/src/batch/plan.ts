@@ -8,7 +8,7 @@
  *   in its `after` and `roomAfter`.
  * - The order in which VMs are listed has no effect.
  */
-import { isBlocked, networkOf, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
+import { holdsMemory, isBlocked, networkOf, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
 import type {
   BatchPlan,
   BlockedVm,
@@ -21,9 +21,9 @@ import type {
 } from "@trunkline/model";
 import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
+import type { HostOrder, MoveVerdict, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { Rooms } from "../placement/rooms.ts";
 import { placeVms } from "../placement/place-vms.ts";
-import type { MoveVerdict, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { byName, orderOf } from "./order.ts";
 import type { Leg, Ordering } from "./order.ts";
 import { timelineOf } from "./timeline.ts";
@@ -37,6 +37,7 @@ export interface BatchInput {
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly verdictOf: VerdictOf;
+  readonly isUnlikely?: HostOrder["isUnlikely"];
   /** Hosts that a VM gets only if no other can take it. */
   readonly lastChoices?: readonly HostName[];
 }
@@ -160,7 +161,7 @@ function whyBlocked(
 /** Requested targets come first, and the other VMs get the room that is left. */
 function withTargets(
   specs: readonly PlacedSpec[],
-  { snapshot, arrivals, verdictOf, lastChoices = [] }: BatchInput,
+  { snapshot, arrivals, verdictOf, isUnlikely, lastChoices = [] }: BatchInput,
   blocked: Blocked,
 ): { readonly going: readonly MovingVm[]; readonly questions: readonly PlacementQuestion[] } {
   const questions: PlacementQuestion[] = [];
@@ -193,7 +194,7 @@ function withTargets(
     free.map(({ vm }) => vm),
     roomsOf,
     verdictOf,
-    (_, target) => lastChoices.includes(target),
+    { isUnlikely, isLastChoice: (_, target) => lastChoices.includes(target) },
   );
   for (const { vm, target } of placement.questions) {
     questions.push({ vm, target });
@@ -212,7 +213,7 @@ function withTargets(
 
 /** Returns the blocking checks, except that of memory: a target that is full now may have room when the move starts. */
 const blocksOf = ({ checks }: MoveVerdict): readonly CheckResult[] =>
-  checks.filter((check) => isBlocked([check]) && check.rule !== "memory-fits");
+  checks.filter((check) => isBlocked([check]) && propertiesOf(check.rule).cause !== "room");
 
 function ordered(
   going: readonly MovingVm[],

@@ -1,4 +1,4 @@
-import { commandLine, isBlocked, holdsMemory } from "@trunkline/model";
+import { commandLine, holdsMemory, isBlocked, propertiesOf } from "@trunkline/model";
 import type { BlockedVm, CheckResult, HostName, StayOption, VmId, VmObservation } from "@trunkline/model";
 
 type CandidateChecks = BlockedVm["candidates"];
@@ -13,7 +13,7 @@ const jobRule = "job-in-progress";
 
 /** True if the VM is blocked by something that no other host would change, so that waking one is useless. */
 export const isBlockedEverywhere = ({ candidates }: Pick<BlockedVm, "candidates">): boolean =>
-  candidates.some(({ checks }) => checks.some(({ rule }) => [jobRule, "host-device", "vm-location"].includes(rule)));
+  candidates.some(({ checks }) => checks.some(({ rule }) => propertiesOf(rule).cause === "vm"));
 
 /** Returns what the VM waits for, if its obstacle ends by itself. */
 export function passingObstacle({ candidates, wakes, why }: BlockedVm): string | undefined {

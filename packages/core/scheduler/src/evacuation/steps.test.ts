@@ -155,7 +155,7 @@ describe("a running evacuation", () => {
   it("requests no move that the checks refuse, and gives their reason if a VM cannot leave", () => {
     const two = snapshot(hosts, ["vm1 h1 1024", "vm2 h1 1024"]);
     const known = new KnownVerdicts();
-    const gpu = { rule: "host-devices", severity: "block", subject: "vm1", message: "it uses a GPU of h1" } as const;
+    const gpu = { rule: "host-device", severity: "block", subject: "vm1", message: "it uses a GPU of h1" } as const;
     const asked: string[] = [];
     for (;;) {
       const questions = evacuationStepQuestions(begun, two, [], known.of);

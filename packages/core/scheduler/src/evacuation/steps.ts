@@ -454,7 +454,7 @@ function chooseTargets(
       return isRefused ? { checks: [observer.refusal(vm, target)], predicted: noPrediction } : verdict;
     },
     // Another host may do better than the host of the last failed attempt.
-    (vm, target) => lastChoices.includes(target) || target === observer.lastTarget(waiting.get(vm)),
+    { isLastChoice: (vm, target) => lastChoices.includes(target) || target === observer.lastTarget(waiting.get(vm)) },
   );
   const unchecked = questions.map(({ vm: { id, name }, target }): PlannedMove => ({
     vm: id,

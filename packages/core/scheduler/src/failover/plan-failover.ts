@@ -5,7 +5,7 @@
  * Migrations to and from the failed host are ignored, because they would end with it.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { isBlocked } from "@trunkline/model";
+import { isBlocked, propertiesOf } from "@trunkline/model";
 import type {
   FailoverPlan,
   HostName,
@@ -17,7 +17,7 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import type { Placement, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
+import type { HostOrder, Placement, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { placeByPriority } from "./place-by-priority.ts";
 import { RuleIndex, placementRule } from "../rules/rule-index.ts";
 import { whyNowhere } from "../evacuation/obstacle.ts";
@@ -27,6 +27,7 @@ export interface FailoverInput {
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly verdictOf: VerdictOf;
+  readonly isUnlikely?: HostOrder["isUnlikely"];
   /** VMs with lower ranks get room first, and VMs without a rank last. */
   readonly ranks?: ReadonlyMap<VmId, number> | undefined;
 }
@@ -39,15 +40,14 @@ export function planFailover(input: FailoverInput): FailoverPlan {
     const unpassed =
       input
         .verdictOf(vm, target)
-        ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule && rule !== peerRule) ??
-      [];
+        ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule) ?? [];
     const memoryMiB = vms.get(vm)?.memoryMiB ?? 0;
     const ofRules = broken.flatMap(({ rule, why }) =>
       rule.vms.some(({ id }) => id === vm) ? `rule ${rule.name} would be broken: ${why.join("; ")}` : [],
     );
     const warnings = [...unpassed.map(({ message }) => message), ...ofRules];
     const pathWarnings = unpassed
-      .filter(({ rule, severity }) => severity === "warn" && pathRules.has(rule))
+      .filter(({ rule, severity }) => severity === "warn" && propertiesOf(rule).topics.includes("paths"))
       .map(({ message }) => message);
     return { vm, name, memoryMiB, target, reason, warnings, ...(pathWarnings.length > 0 && { pathWarnings }) };
   });
@@ -110,7 +110,7 @@ function brokenRules({ host, snapshot }: FailoverInput, moves: Placement["moves"
 }
 
 function placed(input: FailoverInput): Placement {
-  const { host, snapshot, arrivals, ranks } = input;
+  const { host, snapshot, arrivals, ranks, isUnlikely } = input;
   // A real failover does not check further hosts because of a doubt.
   const verdictOf: VerdictOf = (vm, target) => {
     const verdict = input.verdictOf(vm, target);
@@ -121,7 +121,7 @@ function placed(input: FailoverInput): Placement {
   // The failed host stays in the list, as in a real failover. Without it, rules that need it would be suspended.
   const remaining: Snapshot = { ...snapshot, vms: snapshot.vms.filter((vm) => vm.host !== host) };
   const others = arrivals.filter(({ vm, target }) => target !== host && !ids.has(vm));
-  return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks });
+  return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks, isUnlikely });
 }
 
 /** A VM that is still arriving would go on running on its source. A crashed VM is not restarted. */
@@ -136,7 +136,3 @@ const largestFirst = (
   one: { readonly memoryMiB: number; readonly name: string },
   next: { readonly memoryMiB: number; readonly name: string },
 ): number => next.memoryMiB - one.memoryMiB || (one.name < next.name ? -1 : 1);
-
-/** This finding assumes that the VM's peers stay on their hosts, and advises a batch. Neither fits a failover. */
-const peerRule = "chatty-peers";
-const pathRules: ReadonlySet<string> = new Set(["trombone-egress", "trombone-ingress", "single-point"]);

@@ -49,7 +49,14 @@ export interface Placement {
 
 /** Result for moving this VM to this host; undefined: not checked yet. */
 export type VerdictOf = (vm: VmId, target: HostName) => MoveVerdict | undefined;
-type IsLastChoice = (vm: VmId, target: HostName) => boolean;
+
+/** Orders the hosts of a VM. Only checks rule a host out. */
+export interface HostOrder {
+  /** True for hosts that the VM gets only if no other is possible. */
+  readonly isLastChoice?: (vm: VmId, target: HostName) => boolean;
+  /** True for hosts that will probably fail their checks, and so are checked last. */
+  readonly isUnlikely?: ((vm: VmId, target: HostName) => boolean) | undefined;
+}
 
 /** For starts, and for moves that are requested without a prediction. */
 export const noPrediction: Prediction = {
@@ -63,18 +70,17 @@ export const noPrediction: Prediction = {
 
 /**
  * @param roomsOf returns the hosts before any of the VMs is placed, as a new object for each call.
- * @param isLastChoice true for hosts that the VM gets only if no other is possible.
  */
 export function placeVms(
   vms: readonly VmObservation[],
   roomsOf: () => Rooms,
   verdictOf: VerdictOf,
-  isLastChoice: IsLastChoice = () => false,
+  order: HostOrder = {},
 ): Placement {
-  const spread = placeAll(vms, roomsOf(), { verdictOf, isLastChoice }, "spread");
+  const spread = placeAll(vms, roomsOf(), { ...order, verdictOf }, "spread");
   // Open questions must be answered first, because only then it is certain which VMs have no host.
   if (spread.blocked.length === 0 || spread.questions.length > 0) return spread;
-  const packed = placeAll(vms, roomsOf(), { verdictOf, isLastChoice }, "pack");
+  const packed = placeAll(vms, roomsOf(), { ...order, verdictOf }, "pack");
   const homeless = ({ blocked }: Placement): number => blocked.filter(({ wakes }) => wakes === undefined).length;
   const isBetter = (homeless(packed) - homeless(spread) || packed.blocked.length - spread.blocked.length) < 0;
   return packed.questions.length > 0 || isBetter ? packed : spread;
@@ -83,20 +89,23 @@ export function placeVms(
 function placeAll(
   vms: readonly VmObservation[],
   rooms: Rooms,
-  { verdictOf, isLastChoice }: { readonly verdictOf: VerdictOf; readonly isLastChoice: IsLastChoice },
+  { verdictOf, isLastChoice, isUnlikely }: HostOrder & { readonly verdictOf: VerdictOf },
   placing: Placing,
 ): Placement {
   // A move without a result counts as possible, so that its question is asked.
   const openTo = (group: Group, hosts: readonly Candidate[]): readonly Candidate[] =>
-    hosts.filter(({ host }) => group.every(({ id }) => !isBlocked(verdictOf(id, host)?.checks ?? [])));
+    avoiding(
+      hosts.filter(({ host }) => group.every(({ id }) => !isBlocked(verdictOf(id, host)?.checks ?? []))),
+      (host) => group.some(({ id }) => isUnlikely?.(id, host) === true),
+    );
   const moves: PlannedMove[] = [];
   const blocked: BlockedVm[] = [];
   const questions: PlacementQuestion[] = [];
   const place = (group: Group): void => {
     const candidates = rooms.candidatesFor(group, placing);
     const open = openTo(group, candidates.fit);
-    const preferred = open.filter(({ host }) => !isLastChoice(group[0].id, host));
-    const chosen = provenFirst(preferred.length > 0 ? preferred : open, ({ host }) => doubtsOn(group, host, verdictOf));
+    const preferred = avoiding(open, (host) => isLastChoice?.(group[0].id, host) === true);
+    const chosen = provenFirst(preferred, ({ host }) => doubtsOn(group, host, verdictOf));
     if (chosen === undefined) {
       const refused = group.map((vm) => blockedVm(vm, candidates, verdictOf));
       const wakes = refused.some(isBlockedEverywhere) ? undefined : openTo(group, candidates.asleep)[0]?.host;
@@ -129,6 +138,11 @@ function placeAll(
   const choices = (group: Group): number => openTo(group, rooms.candidatesFor(group, placing).fit).length;
   for (const group of hardestFirst(groupsOf(vms, rooms.ruleIndex.holding()), choices)) place(group);
   return { moves, blocked, questions };
+}
+
+function avoiding(hosts: readonly Candidate[], isAvoided: (host: HostName) => boolean): readonly Candidate[] {
+  const others = hosts.filter(({ host }) => !isAvoided(host));
+  return others.length > 0 ? others : hosts;
 }
 
 function doubtsOn(group: Group, host: HostName, verdictOf: VerdictOf): number | undefined {

@@ -190,7 +190,7 @@ describe("the network", () => {
 
 describe("an evacuation", () => {
   const cluster = snapshot(hosts(3), ["vm1 h1 1024", "vm2 h1 1024", "vm3 h2 8192"]);
-  const check = (rule: string, severity: CheckResult["severity"]) => ({
+  const check = (rule: CheckRule, severity: CheckResult["severity"]) => ({
     ...verdictOf(),
     checks: [{ rule, severity, subject: "vm", message: rule }],
   });
@@ -198,8 +198,8 @@ describe("an evacuation", () => {
 
   it.each([
     ["cpu-compatible", "h2"],
-    ["clock", "h3"],
-  ])("with an unknown %s on the emptiest host chooses %s", (rule, expected) => {
+    ["guest-clock", "h3"],
+  ] as const)("with an unknown %s on the emptiest host chooses %s", (rule, expected) => {
     const plan = planEvacuation({
       ...inputOf(cluster),
       verdictOf: (_, target) => (target === "h3" ? check(rule, "unknown") : verdictOf()),

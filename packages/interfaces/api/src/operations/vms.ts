@@ -5,6 +5,7 @@ import {
   startPlanSchema,
   vmDetailsSchema,
   vmPlacementsSchema,
+  vmTargetsSchema,
   vmPowerResultSchema,
   slowdownSchema,
 } from "@trunkline/model/records";
@@ -54,6 +55,16 @@ export const vmOperations = operationsOf({
     summary: "Returns who or what placed a VM on its host, and on earlier hosts.",
     params: vmParams,
     answers: { 200: vmPlacementsSchema },
+    errors: ["vm.unknown", "vm.ambiguous"],
+  },
+  "vms.targets": {
+    method: "GET",
+    path: "/api/v1/vms/:id/targets",
+    role: "viewer",
+    acts: "no",
+    summary: "Checks the other hosts for a running VM, and returns them best first.",
+    params: vmParams,
+    answers: { 200: vmTargetsSchema },
     errors: ["vm.unknown", "vm.ambiguous"],
   },
   "vms.definitions": {

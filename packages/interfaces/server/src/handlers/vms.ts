@@ -20,6 +20,7 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
       body: { items: vmNames(plane.cluster.snapshot(), sources(), query) },
     }),
     "vms.placements": async ({ params }) => ({ status: 200, body: await vms.placements(params.id) }),
+    "vms.targets": async ({ params, signal }) => ({ status: 200, body: await plane.moves.targets(params.id, signal) }),
     "vms.show": async ({ params }) => {
       const id = vmId(params.id);
       const copies = plane.cluster.snapshot().vms.filter((vm) => vm.id === id);

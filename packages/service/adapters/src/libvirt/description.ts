@@ -54,6 +54,7 @@ function nicOf(nic: DomainNic): VmNic {
     mac: nic.mac.toLowerCase(),
     kind: nic.kind,
     vlans: nic.vlanTags,
+    ...(nic.network !== undefined && nic.vlanTags.length > 0 ? { inheritsVlans: false } : {}),
     isTrunk: nic.trunk,
     port: nic.target,
     bridge: nic.bridge,

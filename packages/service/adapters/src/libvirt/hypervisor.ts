@@ -231,7 +231,17 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       memoryInUseBytes: residentBytes === undefined ? undefined : Math.min(residentBytes, assignedBytes),
       ramBlockBytes,
     });
-    return { ...described, ...(jobName !== undefined && { jobName }), ...(domain.hasOpenAgent && { hasAgent: true }) };
+    // Only an active VM has an ID.
+    const nics =
+      attribute(document, "id") === undefined
+        ? described.nics
+        : await this.#on(doing, signal, async (line) => await withVlanOrigins(line, dom, described.nics, signal));
+    return {
+      ...described,
+      nics,
+      ...(jobName !== undefined && { jobName }),
+      ...(domain.hasOpenAgent && { hasAgent: true }),
+    };
   }
 
   async facts(signal: AbortSignal): Promise<HostFacts> {

@@ -28,3 +28,21 @@ export async function withoutTargetChoices(
 const isConsoleAddress = ({ kind, place }: DomainReference): boolean =>
   kind === "listen-address" && place.startsWith("graphics");
 const isWebsocket = ({ place }: DomainReference): boolean => place.endsWith("@websocket");
+
+/**
+ * Marks the NICs of a running VM whose VLANs come from a libvirt network. The running definition shows the VLANs in
+ * use, and the migratable definition only those that a NIC sets itself.
+ */
+export async function withVlanOrigins(
+  connection: Connection,
+  dom: Dom,
+  nics: readonly VmNic[],
+  signal: AbortSignal,
+): Promise<readonly VmNic[]> {
+  const sent = nics.some(({ network, vlans }) => network !== undefined && vlans.length > 0)
+    ? parseDomain((await connection.call("domainGetXmlDesc", { dom, flags: xmlFlags.migratable }, { signal })).xml).nics
+    : [];
+  return nics.map((nic, at) =>
+    nic.network === undefined ? nic : { ...nic, inheritsVlans: (sent[at]?.vlanTags.length ?? 0) === 0 },
+  );
+}

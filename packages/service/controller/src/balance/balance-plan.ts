@@ -11,6 +11,7 @@ import type { JournalMove, Store } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
+import type { AutomationPolicy } from "../moves/judged-move.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { BalanceSpec } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -37,6 +38,7 @@ export interface BalanceOptions {
   readonly dirtyRate: DirtyRateWatch;
   readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
+  readonly policy: AutomationPolicy;
 }
 
 export async function balancePlan(

@@ -3,7 +3,7 @@ import type { ServiceLog, Store } from "@trunkline/ports";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
-import type { RestartCircumstances, Verdicts } from "../moves/planned-verdict.ts";
+import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { TaskLog } from "../state/task-log.ts";
@@ -34,7 +34,7 @@ export interface FailoverOptions {
   readonly reservedHosts: () => number;
   /** Stopped copies of VMs that belong to another host. */
   readonly second: Pick<SecondDefinitions, "all" | "notAutostarted">;
-  readonly startVerdicts: (restart: RestartCircumstances) => Verdicts;
+  readonly startVerdicts: (purpose: "restart") => Verdicts;
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   /** Why the store cannot be written, or soon cannot. */
   readonly storeProblem: () => string | undefined;

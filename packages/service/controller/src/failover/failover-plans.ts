@@ -24,8 +24,8 @@ import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import type { StartGuard } from "./audit/start-guard.ts";
 import type { HostStarters } from "./host-starters.ts";
 import { observationOf } from "./last-seen.ts";
+import { RestartChecks, isCheckedByPlacement } from "./restart-checks.ts";
 import { lostWithHost, ran } from "./stops.ts";
-import { RestartChecks, checkedByPlacement } from "./restart-checks.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
@@ -61,7 +61,7 @@ interface Answer extends MoveVerdict {
 
 /** Checks and data that are reused for the plans of all hosts in one pass. */
 interface Pass {
-  /** The checks of a migration, which can send packets because the VM still runs. */
+  /** These checks can send packets because the VM still runs. */
   readonly live: Verdicts;
   readonly restart: RestartChecks;
   /** A text for each VM that changes with its stored definition. */
@@ -220,7 +220,7 @@ export class FailoverPlans {
 
   #newPass(versions: Pass["versions"]): Pass {
     return {
-      live: this.#options.startVerdicts({ predictsFailure: true }),
+      live: this.#options.startVerdicts("restart"),
       restart: new RestartChecks(this.#options),
       versions,
     };
@@ -261,16 +261,14 @@ export class FailoverPlans {
         config,
       ),
       verdictOf: (vm, target) => answers.get(keyOf(vm, target)),
+      isUnlikely: pass.live.isUnlikely,
     };
     for (let round = 0; round < limits.planRounds; round += 1) {
       const open = [...failoverQuestions(input)];
       if (open.length === 0) break;
       while (open.length > 0) {
         const some = open.splice(0, limits.checksAtOnce);
-        await pass.live.answer(
-          () => some.filter(({ vm, target }) => pass.live.of(vm.id, target) === undefined),
-          signal,
-        );
+        await pass.live.ask(some, signal);
         for (const question of some) {
           const { vm, target } = question;
           answers.set(keyOf(vm.id, target), await this.#answer(question, held.get(vm.id) !== null, pass, signal));
@@ -290,7 +288,7 @@ export class FailoverPlans {
     signal: AbortSignal,
   ): Promise<Answer> {
     const found = (live.of(vm.id, target)?.checks ?? []).filter(
-      ({ rule, severity }) => severity !== "pass" && !checkedByPlacement.includes(rule),
+      (check) => check.severity !== "pass" && !isCheckedByPlacement(check),
     );
     const why = isHeld || isBlocked(found) ? null : await restart.whyNot({ vm: vm.id, from: vm.host, target }, signal);
     signal.throwIfAborted();

@@ -1,8 +1,8 @@
 /** Checks whether a host can start a VM of a failed host. The restart queue and its dry run use the same checks. */
-import { messageOf } from "@trunkline/model";
-import { placementRule, reservationRule } from "@trunkline/scheduler";
+import { messageOf, propertiesOf } from "@trunkline/model";
+import type { CheckResult } from "@trunkline/model";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
-import { whyNotStart } from "../moves/planned-verdict.ts";
+import { blocksOn, blocksText } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import { observationOf } from "./last-seen.ts";
 import { isHome, whyNotRestart } from "./start-elsewhere.ts";
@@ -14,7 +14,8 @@ export type RestartChecksOptions = Pick<
 >;
 
 /** Checks that the placement does for all VMs together. */
-export const checkedByPlacement: readonly string[] = ["memory-fits", placementRule, reservationRule];
+export const isCheckedByPlacement = ({ rule }: CheckResult): boolean =>
+  ["room", "neighbours"].includes(propertiesOf(rule).cause);
 
 /** One object reads the network and the folders of images only once. */
 export class RestartChecks {
@@ -24,7 +25,7 @@ export class RestartChecks {
 
   constructor(options: RestartChecksOptions) {
     this.#options = options;
-    this.#verdicts = options.startVerdicts({ handlesOwnCopy: true });
+    this.#verdicts = options.startVerdicts("restart");
     this.#search = new NewerImageSearch(options.world);
   }
 
@@ -37,7 +38,8 @@ export class RestartChecks {
       const known = seen.get(vm);
       if (why !== null || known === undefined || isHome(this.#options, question)) return why;
       const lost = { ...observationOf(known, world.clock.timestamp()), host: from, power: "running" } as const;
-      return await whyNotStart(this.#verdicts, lost, target, signal, checkedByPlacement);
+      const blocks = await blocksOn(this.#verdicts, { vm: lost, target }, signal);
+      return blocksText(blocks.filter((check) => !isCheckedByPlacement(check)));
     } catch (error) {
       return `could not check whether ${target} has the VM's disks: ${messageOf(error)}`;
     }

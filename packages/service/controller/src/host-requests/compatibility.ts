@@ -20,8 +20,10 @@ export async function compatibilityOf(
     throw new TrunklineError("usage.invalid", `${host} cannot be compared with itself. Choose another host`);
   const vms = context.snapshot.vms.filter((vm) => vm.host === host && vm.power === "running" && !vm.isLastSeen);
   const verdicts = moveVerdicts(context, defaultMoveOptions, "operator");
-  const unanswered = () => vms.filter(({ id }) => verdicts.of(id, other) === undefined);
-  await verdicts.answer(() => unanswered().map((vm) => ({ vm, target: other })), signal);
+  await verdicts.ask(
+    vms.map((vm) => ({ vm, target: other })),
+    signal,
+  );
   const judged = vms.map((vm): JudgedVm => [vm, verdicts.of(vm.id, other)?.checks ?? []]);
   const movable = judged.filter(([, checks]) => checks.every(({ severity }) => severity !== "block"));
   const unknowns = unknownsOf(movable.map(([{ name }, checks]) => ({ vm: name, checks })));

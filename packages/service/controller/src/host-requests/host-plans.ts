@@ -44,8 +44,14 @@ export class HostPlans {
     now.world.hypervisor(host);
     if (failover !== undefined) return await failover.plan(host, signal);
     // Without a controller, nothing restarts VMs, so the plan only shows where they could start.
-    const verdicts = startVerdicts({ ...now, predictsFailure: true });
-    const input: FailoverInput = { host, arrivals: arrivals(), snapshot: now.snapshot, verdictOf: verdicts.of };
+    const verdicts = startVerdicts(now, "restart");
+    const input: FailoverInput = {
+      host,
+      arrivals: arrivals(),
+      snapshot: now.snapshot,
+      verdictOf: verdicts.of,
+      isUnlikely: verdicts.isUnlikely,
+    };
     await verdicts.answer(() => failoverQuestions(input), signal);
     const plan = planFailover(input);
     return { ...plan, verdict: planVerdict(plan, undefined, now.snapshot) };

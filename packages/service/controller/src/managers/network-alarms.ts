@@ -2,7 +2,7 @@
 import { indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric, FabricIndex, Finding } from "@trunkline/fabric";
 import { checkManagedNetwork } from "@trunkline/migration";
-import { countText, grouped } from "@trunkline/model";
+import { countText, grouped, propertiesOf } from "@trunkline/model";
 import type { Alarm, CheckResult, HostName, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
 import { preventions } from "./prevention.ts";
 
@@ -29,15 +29,6 @@ export interface NetworkAlarms {
 type Problem = Pick<CheckResult, "message" | "fix">;
 
 const isBlock = ({ severity }: CheckResult): boolean => severity === "block";
-const cuttingRules: ReadonlySet<string> = new Set([
-  "bridge-present",
-  "vlan-trunked",
-  "vlan-path",
-  "port-group",
-  "same-network",
-  "gateway-at-target",
-]);
-
 /** @param fabric contains the cluster of the reading. */
 export function networkAlarms(
   fabric: Fabric,
@@ -56,7 +47,7 @@ export function networkAlarms(
   for (const vm of running) {
     const checks = effects.get(vm.id);
     const moved = checks === undefined ? undefined : relocations.get(vm.id);
-    const lost = checks?.filter((check) => isBlock(check) && cuttingRules.has(check.rule)) ?? [];
+    const lost = checks?.filter((check) => isBlock(check) && propertiesOf(check.rule).cutsOff === true) ?? [];
     const present = managedNicChecks(index, reading, vm, vm.host);
     const blocks = present.filter(isBlock);
     const cuts = [
@@ -118,7 +109,7 @@ export function repeatsCutOff({ rule, subjects, message }: Finding, alarms: read
   const [cause = ""] = message.split("; ");
   const isSame = ({ kind, host, why }: Alarm): boolean =>
     kind === "vm-cut-off" && subjects.includes(host ?? "") && cause.split(", ").every((fault) => why.includes(fault));
-  return cuttingRules.has(rule) && alarms.some(isSame);
+  return propertiesOf(rule).cutsOff === true && alarms.some(isSame);
 }
 
 function disconnected({ nics }: ManagedVm, moved: Relocation | undefined): readonly Problem[] {

@@ -22,7 +22,6 @@ import type {
 } from "@trunkline/model";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveSpec } from "../plane/control-plane.ts";
-import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
 import type { Requester } from "./move-request.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
@@ -77,18 +76,15 @@ async function chooseTarget(
     context.arrivals,
   );
   const verdicts = moveVerdicts({ ...context, choosesTarget: true }, options, "operator");
-  const { described, fabric } = await verdicts.planView.at([vm], signal);
-  const description = described.get(vm.id);
-  const names = context.snapshot.hosts.map(({ name }) => name);
-  const withoutVlans = description && new HostsWithoutVlans(names).of(description, fabric);
-  const lacks = ({ host }: Candidate): number => Number(withoutVlans?.has(host) === true);
+  await verdicts.describe([vm], signal);
+  const lacks = ({ host }: Candidate): number => Number(verdicts.isUnlikely(vm.id, host));
   const candidates = fit.toSorted((one, other) => lacks(one) - lacks(other));
   const judged: Judged[] = [];
   // Each host is asked a dozen questions, so the next hosts are asked only if none of these can take the VM.
   while (judged.length < candidates.length && judged.every(({ checks }) => isBlocked(checks))) {
     const next = candidates.slice(judged.length, judged.length + limits.targetsAskedAtOnce);
     const questions = next.map(({ host }) => ({ vm, target: host }));
-    await verdicts.answer(() => questions.filter(({ target }) => verdicts.of(vm.id, target) === undefined), signal);
+    await verdicts.ask(questions, signal);
     judged.push(
       ...next.map((candidate) => ({
         candidate,

@@ -17,6 +17,7 @@ import type { Journal } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { transferAndVerify } from "./copy/transfer-and-verify.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
+import { liftBlocks } from "./hold-blocks.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove, MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
@@ -39,7 +40,7 @@ export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly moveEvents: MoveEvents;
   readonly request: MoveRequest;
   readonly shareBps?: number;
-  readonly policy?: AutomationPolicy;
+  readonly policy: AutomationPolicy;
   readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
   readonly alongside: () => readonly MoveRequest[];
   readonly planned: () => readonly Arrival[];
@@ -132,6 +133,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     const { dirtyRate, vlanProofs, rates, shareBps, policy } = options;
     const share = shareBps === undefined ? {} : { shareBps };
     const context = {
+      world,
       begins: true,
       store: options.store,
       snapshot: snapshot(),
@@ -143,7 +145,8 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
       policy,
       ...share,
     };
-    judged = await judgeMove(world, journal, request, vm, context, options.signal);
+    judged = await judgeMove(context, request, vm, options.signal);
+    liftBlocks(world, request);
   } catch (error) {
     if (!(error instanceof TrunklineError) || error.code === "store.failed") throw error;
     const failure: MoveFailure = { code: error.code, message: error.message, details: error.details };

@@ -1,13 +1,16 @@
 /** Remembers the blocks about a target's network, so that a lost shell does not turn them into `unknown`. */
-import { heldBlocks, heldRules, rulesInDoubt } from "@trunkline/migration";
-import type { EarlierChecks, MoveFacts } from "@trunkline/migration";
-import type { CheckResult } from "@trunkline/model";
+import { heldBlocks, rulesInDoubt } from "@trunkline/migration";
+import type { EarlierChecks, MoveFacts, Purpose } from "@trunkline/migration";
+import { propertiesOf } from "@trunkline/model";
+import type { CheckResult, HostName, MoveRequest, VmId } from "@trunkline/model";
 import type { Journal } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 const limits = {
   /** Number of the VM's migrations that are searched for the last one to the same target. */
   earlierMoves: 20,
+  /** Age at which a restart ignores a block of its plan, because nobody can accept the block during a failover. */
+  restartBlockMs: 3_600_000,
 } as const;
 
 export interface BlockMemory {
@@ -18,30 +21,49 @@ export interface BlockMemory {
 }
 
 /**
- * @param accepted the checks whose blocks a person has accepted for a migration that starts.
+ * A restart holds the blocks of its plan, which could still read the VM's host. Nothing is held for a stopped VM, which
+ * sends no packets that could disprove a block.
  * @returns the earlier blocks that join the current checks.
  */
 export async function holdBlocks(
   { world, journal }: BlockMemory,
+  purpose: Purpose,
   facts: MoveFacts,
   current: readonly CheckResult[],
-  accepted: readonly string[] = [],
 ): Promise<readonly CheckResult[]> {
-  const { blocks, readings } = world.knowledge;
-  const key = `${facts.vm.id} ${facts.target}`;
-  const earlier =
-    rulesInDoubt(facts).length === 0
-      ? undefined
-      : (blocks.get(key) ?? readings.get(facts.target)?.blocks?.[facts.vm.id] ?? (await lastChecks(journal, facts)));
-  const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
+  if (purpose === "start" || purpose === "stopped-move") return [];
+  const { knowledge, clock } = world;
+  const { vm, target } = facts;
+  const at = clock.timestamp();
+  const key = keyOf(purpose, vm.id, target);
+  let earlier = knowledge.blocks.get(key);
+  if (purpose === "migration" && rulesInDoubt(facts).length > 0)
+    earlier ??= knowledge.readings.get(target)?.blocks?.[vm.id] ?? (await lastChecks(journal, facts));
+  const isExpired = purpose === "restart" && Date.parse(at) - Date.parse(earlier?.at ?? at) > limits.restartBlockMs;
+  const held = earlier === undefined || isExpired ? [] : heldBlocks(facts, current, earlier);
+  if (purpose === "restart" && !facts.sourceHost.known) return held;
   const checks = [...current, ...held].filter(
-    ({ rule, severity }) => severity === "block" && heldRules.includes(rule) && !accepted.includes(rule),
+    ({ rule, severity }) => severity === "block" && propertiesOf(rule).block === "held",
   );
-  const found = { at: world.clock.timestamp(), checks };
-  blocks.set(key, found);
-  world.knowledge.recordBlocks(facts.target, facts.vm.id, found);
+  knowledge.blocks.set(key, { at, checks });
+  if (purpose === "migration") knowledge.recordBlocks(target, vm.id, { at, checks });
   return held;
 }
+
+/** Forgets the blocks that a person has accepted for a migration that starts. */
+export function liftBlocks(
+  { knowledge }: InformedWorld,
+  { vm, target, accept = [] }: Pick<MoveRequest, "vm" | "target" | "accept">,
+): void {
+  const key = keyOf("migration", vm, target);
+  const found = knowledge.blocks.get(key);
+  if (found === undefined) return;
+  const left = { ...found, checks: found.checks.filter(({ rule }) => !accept.includes(rule)) };
+  knowledge.blocks.set(key, left);
+  knowledge.recordBlocks(target, vm, left);
+}
+
+const keyOf = (purpose: Purpose, vm: VmId, target: string): string => `${purpose} ${vm} ${target}`;
 
 async function lastChecks(
   journal: BlockMemory["journal"],

@@ -11,11 +11,12 @@ import type {
   Snapshot,
   VmId,
 } from "@trunkline/model";
+import type { Store } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { StoredDisks } from "../facts/disks/local-disks.ts";
 import type { PlanView } from "../facts/network/plan-network.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 export interface JudgedMove {
   readonly request: MoveRequest;
@@ -34,7 +35,8 @@ export interface JudgedMove {
 export type Expectation = Pick<JudgedMove, "checks" | "predicted" | "network">;
 
 export interface MoveContext {
-  readonly store: { readonly disks: StoredDisks };
+  readonly world: InformedWorld;
+  readonly store: Store;
   readonly snapshot: Snapshot;
   readonly alongside: readonly MoveRequest[];
   readonly planned?: readonly Arrival[];
@@ -42,7 +44,7 @@ export interface MoveContext {
   readonly vlanProofs: VlanProofCache;
   readonly rates: RateOffers;
   readonly shareBps?: number;
-  readonly policy?: AutomationPolicy;
+  readonly policy: AutomationPolicy;
   /** Switch state shared by all moves of a plan; absent: read for this move. */
   readonly planView?: PlanView;
   /** True if the move starts right after its checks; absent for previews and plans. */

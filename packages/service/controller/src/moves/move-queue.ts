@@ -72,7 +72,7 @@ export interface MoveQueueOptions {
   readonly batches: RunningBatches;
   /** Resolves when the batches have cancelled the waiting moves that a failed move rules out. Never rejects. */
   readonly settleBatches: () => Promise<void>;
-  readonly policy?: AutomationPolicy;
+  readonly policy: AutomationPolicy;
   /** True if the reason for an automatic migration has ended since it was planned. */
   readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
   readonly otherWork: OtherWork;

@@ -1,9 +1,19 @@
 import { accuracyOf, isCancellable } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
 import { TrunklineError, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
-import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
+import type {
+  Accuracy,
+  ErrorCode,
+  MoveId,
+  MovePreview,
+  MoveReport,
+  MoveRequest,
+  VmId,
+  VmTargets,
+} from "@trunkline/model";
 import { sharedLimits, refuseManaged } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
+import { targetsOf } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -15,6 +25,7 @@ import { alreadyOnTarget, isThere } from "./execute-move.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { MoveQueue } from "./move-queue.ts";
+import { defaultMoveOptions, moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import { reportOf } from "./report.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -63,7 +74,7 @@ export class MoveRequests implements MovePlane {
     const vm = chooseVm(context.snapshot, asked.vm, asked.target);
     if (isThere(vm, asked)) return alreadyOnTarget(asked, vm);
     const judged = await (asked.manager === undefined
-      ? judgeMove(world, store.journal, asked, vm, { ...context, store }, signal)
+      ? judgeMove({ ...context, world, store }, asked, vm, signal)
       : judgeManagedMove(world, store.journal, asked, context, signal));
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
     const nowMs = Date.parse(world.clock.timestamp());
@@ -77,6 +88,23 @@ export class MoveRequests implements MovePlane {
       unknowns,
       outcome: isBlocked(report.checks) ? "refused" : "ready",
     };
+  }
+
+  async targets(id: VmId, signal: AbortSignal): Promise<VmTargets> {
+    await this.#options.cluster.observe(signal);
+    await this.#options.cluster.preparePlacement();
+    const context = this.#options.context();
+    const vm = chooseVm(context.snapshot, id, undefined);
+    const input = { snapshot: context.snapshot, arrivals: this.unfinished.all(), resting: new Map() };
+    const open = targetsOf(input, id)?.targets.filter(({ obstacle }) => obstacle === null) ?? [];
+    const verdicts = moveVerdicts({ ...context, choosesTarget: true }, defaultMoveOptions, "operator");
+    await verdicts.ask(
+      open.map(({ host }) => ({ vm, target: host })),
+      signal,
+    );
+    const found = targetsOf(input, id, verdicts.of);
+    if (found === undefined) throw new TrunklineError("vm.unknown", `no reachable host runs a VM "${vm.name}"`);
+    return found;
   }
 
   async cancel(id: MoveId, actor: string): Promise<MoveView> {

@@ -30,7 +30,7 @@ export async function planMoves<Plan>(
 ): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links">> {
   const { world, snapshot, arrivals } = context;
   const verdicts = moveVerdicts(context, options, origin);
-  const input = { snapshot, arrivals, verdictOf: verdicts.of };
+  const input = { snapshot, arrivals, verdictOf: verdicts.of, isUnlikely: verdicts.isUnlikely };
   await verdicts.answer(() => questions(input), signal);
   const plan = planOf(input);
   const { fabric } = await askFabric(world, snapshot, signal);

@@ -16,7 +16,7 @@ function trunk(vlan: number) {
   return { kind: "trunk", trunks: [vlan] } as const;
 }
 
-it("asks no host whose uplinks lack the VLANs of a VM", async () => {
+it("asks no host whose uplinks lack the VLANs of a VM while other hosts can take it", async () => {
   const clock = new VirtualClock();
   const cluster = new SimulatedCluster({
     hosts: hosts.map(({ name, vlans }) => ({
@@ -43,11 +43,17 @@ it("asks no host whose uplinks lack the VLANs of a VM", async () => {
     (async () => {
       await service.start();
       const snapshot = service.cluster.snapshot();
-      const verdicts = new Verdicts({ world, snapshot }, async ({ target }) => {
+      const verdicts = new Verdicts({ world: withKnowledge(world), snapshot }, async ({ target }) => {
         asked.push(target);
         return await Promise.resolve({ checks: [], predicted: noPrediction });
       });
-      const input = { host: hostName("h0"), snapshot, arrivals: [], verdictOf: verdicts.of };
+      const input = {
+        host: hostName("h0"),
+        snapshot,
+        arrivals: [],
+        verdictOf: verdicts.of,
+        isUnlikely: verdicts.isUnlikely,
+      };
       await verdicts.answer(() => failoverQuestions(input), new AbortController().signal);
       await service.stop(AbortSignal.abort());
     })(),

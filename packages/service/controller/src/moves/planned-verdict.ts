@@ -1,136 +1,24 @@
-import {
-  KnownVerdicts,
-  placementRule,
-  reservationRule,
-  HostReservations,
-  RuleIndex,
-  whyHeld,
-} from "@trunkline/scheduler";
+import { carries, indexFabric } from "@trunkline/fabric";
+import type { FabricIndex, Port } from "@trunkline/fabric";
+import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembered } from "@trunkline/model";
+import { KnownVerdicts } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
-import { TrunklineError, isBlocked, holdsMemory } from "@trunkline/model";
-import type {
-  HostName,
-  MoveOptions,
-  MoveOrigin,
-  MoveRequest,
-  Snapshot,
-  VmId,
-  VmObservation,
-  CheckResult,
-} from "@trunkline/model";
-import type { Store } from "@trunkline/ports";
-import { checkStart, copiedBytes, networkImpact, restartLosses } from "@trunkline/migration";
-import type { MoveFacts } from "@trunkline/migration";
+import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
+import { copiedBytes } from "@trunkline/migration";
 import { neededImages } from "../facts/disks/host-images.ts";
-import { withoutSourceTraffic } from "../facts/network/inspect-nics.ts";
 import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
 import { nameOf } from "../facts/disks/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
-import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { judgeMove } from "./judge-move.ts";
-import { judgeStopped } from "./judge-stopped.ts";
+import { judgeVm } from "./judge-vm.ts";
+import type { PlannedCopy } from "./judge-vm.ts";
 import type { MoveContext } from "./judged-move.ts";
-import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import { PlanNetwork } from "../facts/network/plan-network.ts";
 import type { PlanView } from "../facts/network/plan-network.ts";
-import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
-import type { RateLimiter } from "./copy/rate-limiter.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
-import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
-import { gatherFacts } from "../facts/gather-facts.ts";
-import type { MoveQuestion } from "../facts/gather-facts.ts";
-import { placementsOf } from "../network/fabric-now.ts";
-import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { judgeManagedMove } from "./managed/judge-managed.ts";
 import { fewPerHost } from "../concurrency/few-per-host.ts";
-
-/**
- * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's
- * requirements and disks.
- */
-type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView" | "policy"> & {
-  readonly world: InformedWorld;
-  readonly store: Pick<Store, "definitions" | "disks">;
-} & RestartCircumstances;
-
-/** @throws vm.unknown if the VM has left its host; host.unknown. */
-async function judgeStart(
-  context: StartContext,
-  vm: VmObservation,
-  target: HostName,
-  signal: AbortSignal,
-): Promise<readonly CheckResult[]> {
-  const { snapshot, alongside } = context;
-  const facts = await factsOf(context, vm, target, signal);
-  if (facts === undefined) return [noBackup(vm)];
-  const others = alongside.filter((move) => move.vm !== vm.id);
-  const reserved = new HostReservations(snapshot, others).check(vm, target);
-  const host = snapshot.hosts.find(({ name }) => name === target);
-  const held = host === undefined ? undefined : whyHeld(host);
-  const hasSourceFailed = context.predictsFailure === true || !isObserved(snapshot, vm);
-  return checkStart(context.handlesOwnCopy === true ? withoutOwnCopy(facts) : facts, [
-    ...networkImpact(facts, nothingPredicted, hasSourceFailed).checks,
-    ...restartLosses(facts),
-    ...new RuleIndex(snapshot, others).checks(vm, target, false),
-    ...(reserved === undefined ? [] : [reserved]),
-    ...(held === undefined ? [] : [held]),
-  ]);
-}
-
-/** @returns undefined if the VM's host does not answer and no complete definition is stored. */
-async function factsOf(
-  { world, store, snapshot, alongside, vlanProofs, planView, predictsFailure, policy }: StartContext,
-  vm: VmObservation,
-  target: HostName,
-  signal: AbortSignal,
-): Promise<MoveFacts | undefined> {
-  const question: MoveQuestion = {
-    vm,
-    target,
-    driver: "client",
-    alongside,
-    placements: placementsOf(snapshot),
-    memoryOvercommit: policy?.memoryOvercommit,
-    vlanProofs,
-    planView,
-  };
-  const live = isObserved(snapshot, vm) ? await gatherFacts(world, question, signal) : undefined;
-  // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
-  if (live !== undefined && !(predictsFailure === true && usesCopy(live)))
-    return predictsFailure === true ? withoutSourceTraffic(live) : live;
-  const { definitions } = store;
-  const kept = await findDefinitionBackup(store, vm.id);
-  if (kept?.description === undefined) return live;
-  const { description, lostInRestart } = kept;
-  const disks = proveBackedUpDisks({ world, definitions }, kept, target, signal);
-  return await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal);
-}
-
-/** A stopped copy under another name stays, because libvirt would refuse the definition of the VM. */
-function withoutOwnCopy(facts: MoveFacts): MoveFacts {
-  const { targetHost, vm } = facts;
-  if (!targetHost.known) return facts;
-  const vms = targetHost.value.vms.filter(
-    ({ id, name, power }) => id !== vm.id || (power === "shutoff" && name !== vm.name),
-  );
-  return { ...facts, targetHost: { ...targetHost, value: { ...targetHost.value, vms } } };
-}
-
-const usesCopy = ({ disks }: MoveFacts): boolean =>
-  disks.some(({ layers }) => layers.some(({ found }) => found.kind === "copy"));
-
-const isObserved = ({ hosts }: Snapshot, { isLastSeen, host }: VmObservation): boolean =>
-  !isLastSeen && hosts.some(({ name, reach }) => name === host && reach.kind === "up");
-
-const noBackup = ({ name, host }: VmObservation): CheckResult => ({
-  rule: "disk-reachable",
-  severity: "block",
-  subject: name,
-  message: `${host} does not answer, and the requirements of ${name} were not stored before`,
-  fix: `start ${host} again`,
-});
 
 const nothingPredicted = {
   totalMs: 0,
@@ -146,22 +34,7 @@ const limits = {
   planRounds: 256,
 } as const;
 
-export interface RestartCircumstances {
-  /** The checks predict a start after a failure of the VM's host, although this host may still answer. */
-  readonly predictsFailure?: boolean;
-  /** Ignores the VM's own copy on the target, because the caller checks that copy before the start. */
-  readonly handlesOwnCopy?: boolean;
-}
-
-export interface VerdictOptions extends RestartCircumstances {
-  readonly world: InformedWorld;
-  readonly store: Store;
-  readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofCache;
-  readonly rates: RateLimiter;
-  readonly alongside: readonly MoveRequest[];
-  readonly snapshot: Snapshot;
-  readonly policy?: MoveContext["policy"];
+export interface VerdictOptions extends MoveContext {
   /** The migrations only prepare a standby. */
   readonly isOptional?: true | undefined;
   /** Trunkline chooses the target for a user, so it avoids a host that has cut a VM off. */
@@ -188,42 +61,53 @@ export class Verdicts {
   readonly planView: PlanNetwork;
 
   readonly known: KnownVerdicts;
-  readonly #withoutVlans: HostsWithoutVlans | undefined;
+  readonly of: VerdictOf;
+  readonly #lacking = new Map<string, boolean>();
   #view: PlanView | undefined;
 
-  /** @param asksAll false leaves out hosts without the VLANs of a VM, if enough other hosts remain. */
   constructor(
     { world, snapshot }: Pick<VerdictOptions, "world" | "snapshot">,
     judge: Judge,
     known = new KnownVerdicts(),
-    asksAll = false,
   ) {
     this.known = known;
-    this.#withoutVlans = asksAll ? undefined : new HostsWithoutVlans(snapshot.hosts.map(({ name }) => name));
+    this.of = known.of;
     this.#judge = judge;
     this.planView = new PlanNetwork(world, snapshot);
   }
 
-  readonly of: VerdictOf = (vm, target) => {
-    const known = this.known.of(vm, target);
-    const description = this.#view?.described.get(vm);
-    if (known !== undefined || this.#view === undefined || description === undefined) return known;
-    const isLeftOut = this.#withoutVlans?.of(description, this.#view.fabric).has(target) === true;
-    return isLeftOut ? notAsked(target) : undefined;
+  /** True if no uplink of the host seems to carry a VLAN of the VM, as in other racks. Plans check such hosts last. */
+  readonly isUnlikely = (vm: VmId, target: HostName): boolean => {
+    const view = this.#view;
+    const lacks = (vlan: number): boolean =>
+      view !== undefined &&
+      remembered(this.#lacking, `${target} ${vlan}`, () => lacksVlan(indexFabric(view.fabric), target, vlan));
+    return (
+      view?.described.get(vm)?.nics.some(({ vlans, isLinkDown }) => isLinkDown !== true && vlans.some(lacks)) === true
+    );
   };
+
+  /** Reads the NICs of these VMs for `isUnlikely`. */
+  async describe(vms: readonly VmObservation[], signal: AbortSignal): Promise<PlanView> {
+    this.#view = await this.planView.at(vms, signal);
+    return this.#view;
+  }
+
+  async ask(questions: readonly PlacementQuestion[], signal: AbortSignal): Promise<void> {
+    await this.answer(() => questions.filter(({ vm, target }) => this.of(vm.id, target) === undefined), signal);
+  }
 
   async answer(questionsNow: () => readonly PlacementQuestion[], signal: AbortSignal): Promise<void> {
     for (let round = 0; round < limits.planRounds; round += 1) {
       const questions = questionsNow();
       if (questions.length === 0) return;
-      const planView = await this.planView.at(
+      const before = this.#view;
+      const planView = await this.describe(
         questions.map(({ vm }) => vm),
         signal,
       );
-      const isNew = planView !== this.#view;
-      this.#view = planView;
-      // Now that the VLANs of these VMs are known, the plan may leave out the hosts in question.
-      if (isNew && this.#withoutVlans !== undefined) continue;
+      // Now that the VLANs of these VMs are known, the plan may prefer other hosts.
+      if (planView !== before && questions.some(({ vm, target }) => this.isUnlikely(vm.id, target))) continue;
       await fewPerHost(
         questions,
         ({ vm }) => vm.host,
@@ -236,17 +120,11 @@ export class Verdicts {
   }
 }
 
-const notAsked = (target: HostName): MoveVerdict => ({
-  checks: [
-    {
-      rule: "vlan-trunked",
-      severity: "block",
-      subject: target,
-      message: `${target} was not checked, because its uplinks do not carry the VLANs of the VM`,
-    },
-  ],
-  predicted: nothingPredicted,
-});
+function lacksVlan(index: FabricIndex, host: HostName, vlan: number): boolean {
+  const links = index.linksOf(host);
+  const drops = (port: Port | undefined): boolean => port !== undefined && carries(port.vlans, vlan) === "no";
+  return links.length > 0 && links.every(({ nearPort, farPort }) => drops(nearPort) || drops(farPort));
+}
 
 /**
  * Checks migrations. For automatic moves, results about rules and reservations are omitted: the planner applies them to the whole plan, and each move is
@@ -284,23 +162,22 @@ export function moveVerdicts(
     const { evacuation } = context;
     if (evacuation === undefined || !isBlocked(checks) || !holdsMemory(vm) || !vm.persistent || vm.allows !== undefined)
       return { ...verdict, checks };
-    const afterShutDown = withoutPlanned(await judgePlannedStop({ ...context, planView }, vm, target, signal));
+    const start = await judgeVm({ ...context, planView }, { purpose: "start", vm, target }, noCopy, signal);
+    const afterShutDown = withoutPlanned(start.checks);
     return evacuation.shutDown.has(vm.id) && !isBlocked(afterShutDown)
       ? { checks: afterShutDown, predicted: verdict.predicted, shutsDown: true }
       : { ...verdict, checks, afterShutDown };
   };
-  return new Verdicts(context, judge, known, origin === "operator");
+  return new Verdicts(context, judge, known);
 }
 
-export const startVerdicts = (context: VerdictOptions, known?: KnownVerdicts): Verdicts =>
-  new Verdicts(
-    context,
-    async ({ vm, target }, planView, signal) => ({
-      checks: await judgeStart({ ...context, planView }, vm, target, signal),
-      predicted: nothingPredicted,
-    }),
-    known,
-  );
+export const startVerdicts = (context: MoveContext, purpose: "start" | "restart"): Verdicts =>
+  new Verdicts(context, async (question, planView, signal) => {
+    const { checks, predicted } = await judgeVm({ ...context, planView }, { ...question, purpose }, noCopy, signal);
+    return { checks, predicted };
+  });
+
+const noCopy = (): PlannedCopy => ({ predicted: nothingPredicted, checks: [] });
 
 /** @returns undefined if the disks have to be copied with the VM. */
 async function withSharedPlaces(
@@ -348,22 +225,10 @@ async function withoutOldDisks(
   return { ...verdict, checks, copiedDiskBytes };
 }
 
-const isAboutDisk = ({ rule }: CheckResult): boolean => rule === "disk-reachable" || rule === "other-disk";
+const isAboutDisk = ({ rule }: CheckResult): boolean => propertiesOf(rule).cause === "local-disk";
 
-const plannedRules: ReadonlySet<string> = new Set([placementRule, reservationRule]);
 const withoutPlanned = (checks: readonly CheckResult[]): readonly CheckResult[] =>
-  checks.filter(({ rule }) => !plannedRules.has(rule));
-
-async function judgePlannedStop(
-  { world, ...context }: VerdictOptions & { readonly planView: PlanView },
-  vm: VmObservation,
-  target: HostName,
-  signal: AbortSignal,
-): Promise<readonly CheckResult[]> {
-  const asked = { by: "preview", origin: "evacuation", outlivesProcess: false } as const;
-  const request = moveRequest(world, context.snapshot, { ...defaultMoveOptions, vm: vm.id, target }, asked);
-  return (await judgeStopped(world, request, vm, context, signal)).checks;
-}
+  checks.filter(({ rule }) => propertiesOf(rule).cause !== "neighbours");
 
 async function judgePlanned(
   { world, store, ...context }: VerdictOptions & { readonly planView: PlanView },
@@ -378,7 +243,7 @@ async function judgePlanned(
   if (observed === undefined)
     throw new TrunklineError("vm.unknown", `${request.vmName} is no longer on ${request.source}`);
   const judged = await (request.manager === undefined
-    ? judgeMove(world, store.journal, request, observed, { ...context, store }, signal)
+    ? judgeMove({ ...context, world, store }, request, observed, signal)
     : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
   const disks = wanted.copyStorage === undefined ? undefined : judged.request.plan?.disks;
@@ -402,20 +267,16 @@ async function refusalAsBlock(work: Promise<MoveVerdict>, target: HostName, sign
   }
 }
 
-/**
- * @returns the reason why the VM cannot start on the target, or null.
- * @param ignored rules that the caller checks itself.
- */
-export async function whyNotStart(
+export async function blocksOn(
   verdicts: Verdicts,
-  vm: VmObservation,
-  target: HostName,
+  question: PlacementQuestion,
   signal: AbortSignal,
-  ignored: readonly string[] = [],
-): Promise<string | null> {
-  await verdicts.answer(() => (verdicts.of(vm.id, target) === undefined ? [{ vm, target }] : []), signal);
-  const verdict = verdicts.of(vm.id, target);
-  if (verdict === undefined) return `could not check whether ${vm.name} can start on ${target}`;
-  const blocks = verdict.checks.filter((check) => isBlocked([check]) && !ignored.includes(check.rule));
-  return blocks.length === 0 ? null : blocks.map(({ message }) => message).join("; ");
+): Promise<readonly CheckResult[]> {
+  await verdicts.ask([question], signal);
+  const verdict = verdicts.of(question.vm.id, question.target);
+  assert(verdict !== undefined, "a question that was asked has an answer");
+  return verdict.checks.filter(({ severity }) => severity === "block");
 }
+
+export const blocksText = (blocks: readonly CheckResult[]): string | null =>
+  blocks.length === 0 ? null : blocks.map(({ message }) => message).join("; ");

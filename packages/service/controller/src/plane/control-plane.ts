@@ -17,11 +17,11 @@ import type {
   BulkTask,
   ClusterVerdict,
   CopyPoint,
+  CpuBaseline,
   Evacuation,
   EvacuationPlan,
   FailoverPlan,
   FailoverStatus,
-  CpuBaseline,
   HostCompatibility,
   HostName,
   HostObservation,
@@ -48,17 +48,18 @@ import type {
   RuleLevel,
   RulePreview,
   RuleStatus,
+  Slowdown,
   Snapshot,
   StandbyPreview,
   SwitchStatus,
-  Verdict,
   TrafficStatus,
+  Verdict,
   VmAudit,
   VmId,
   VmObservation,
+  VmTargets,
   VmTraffic,
   WaitReason,
-  Slowdown,
 } from "@trunkline/model";
 import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
@@ -258,6 +259,8 @@ export interface ClusterPlane {
 }
 
 export interface MovePlane {
+  /** Checks the other hosts for a running VM. Changes nothing. @throws vm.unknown. */
+  targets(vm: VmId, signal: AbortSignal): Promise<VmTargets>;
   /**
    * Queues a migration and returns immediately. Without a target, first checks which hosts could take the VM.
    * @throws vm.unknown, vm.ambiguous, vm.busy, host.unknown, host.in-maintenance, move.refused, queue.full,

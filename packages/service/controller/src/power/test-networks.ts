@@ -1,5 +1,5 @@
 /** Tests with packets which networks of running VMs do not reach a host. This works without access to the switches. */
-import { checkStart } from "@trunkline/migration";
+import { checkVm } from "@trunkline/migration";
 import type { HostName, Snapshot, VmNic } from "@trunkline/model";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
@@ -42,7 +42,9 @@ export async function testNetworks(
     const facts = await tryRead(
       gatherFacts(world, { vm, target, driver: "client", alongside: [], placements, vlanProofs }, signal),
     );
-    const checks = facts.known ? checkStart(facts.value).filter(({ rule }) => networkRules.has(rule)) : [];
+    const checks = facts.known
+      ? checkVm("start", facts.value).filter(({ rule }) => rule === "vlan-heard" || rule === "bridge-present")
+      : [];
     for (const nic of nics) {
       const own = checks.filter(({ subject }) => subject === `${vm.name}/${nic.mac}`);
       const block = own.find(({ severity }) => severity === "block");
@@ -56,8 +58,6 @@ export async function testNetworks(
   signal.throwIfAborted();
   return results;
 }
-
-const networkRules: ReadonlySet<string> = new Set(["vlan-heard", "bridge-present"]);
 
 const networkOf = ({ network, bridge, device, vlans }: VmNic): string =>
   [network ?? bridge ?? device, ...vlans].join(" ");

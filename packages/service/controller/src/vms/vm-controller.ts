@@ -7,9 +7,9 @@
  * - If a definition moves to another host, it is removed from the old host before the VM starts.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
+import { TrunklineError, commandLine, holdsMemory, messageOf, propertiesOf } from "@trunkline/model";
 import { otherRunningCopy, startPlaceOf } from "@trunkline/scheduler";
 import type { Arrival, StartAnswer } from "@trunkline/scheduler";
-import { TrunklineError, commandLine, holdsMemory, messageOf } from "@trunkline/model";
 import type {
   ConsoleKind,
   DiskMoveRequest,
@@ -32,30 +32,21 @@ import type {
 } from "@trunkline/model";
 import { sharedLimits, managedError } from "@trunkline/ports";
 import { freeMemoryOf } from "../facts/host/free-memory.ts";
-import type {
-  HypervisorEvent,
-  Store,
-  VmConsoleLine,
-  World,
-  ServiceLog,
-  Hypervisor,
-  StoredDefinition,
-} from "@trunkline/ports";
+import type { HypervisorEvent, Store, VmConsoleLine, World, ServiceLog, Hypervisor } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
 import { GuestAddressCache } from "../hosts/guest-address-cache.ts";
 import { guestByAddress } from "../facts/network/guest-by-address.ts";
-import { whyNotStart } from "../moves/planned-verdict.ts";
+import { blocksOn, blocksText, defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
+import type { MovePlane } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
-import { moveDefinitionWithFiles, readVmFiles } from "../definitions/vm-files.ts";
+import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
 import { readDiskSizes } from "../facts/disks/stalled-storage.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
-import type { VmParts } from "../facts/vm-parts.ts";
-import { tryRead } from "../concurrency/try-read.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { PlacementTracker } from "./placement-tracker.ts";
 import { checkDisksOfStart } from "./start-disks.ts";
@@ -65,6 +56,10 @@ import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
 import type { WakeFor } from "../state/wake-for.ts";
+
+const limits = {
+  movePollMs: 200,
+} as const;
 
 export interface VmControllerOptions {
   readonly world: World;
@@ -93,7 +88,8 @@ export interface VmControllerOptions {
   >;
   readonly second: SecondDefinitions;
   readonly wakeFor: WakeFor;
-  readonly startVerdicts: () => Verdicts;
+  readonly startVerdicts: (purpose: "start" | "restart") => Verdicts;
+  readonly moves: Pick<MovePlane, "request" | "find">;
   readonly placements: PlacementTracker;
   readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
 }
@@ -242,9 +238,9 @@ export class VmController implements VmPlane {
       definition?.isLastSeen === false
         ? await readVmParts(world, { vm: definition, readsImage: () => false }, signal)
         : undefined;
-    const tie = definition === undefined ? undefined : await this.#tieOf(definition, parts, signal);
+    let tie = stranded && ((await this.#options.failover.whyHeld(vm, stranded.host)) ?? undefined);
     const asleep = new Set(seen.hosts.map(({ name }) => name).filter(isAsleep));
-    const judged = startVerdicts();
+    const judged = startVerdicts(stranded === undefined ? "start" : "restart");
     const arrivals: readonly Arrival[] = unfinished.all();
     const known = new Map<HostName, string | null>();
     for (;;) {
@@ -269,7 +265,9 @@ export class VmController implements VmPlane {
       }
       if (answer.kind === "wake" && wakeFor !== undefined) throw await wakeFor([answer.host], answer.name);
       if (answer.kind !== "ask" || definition === undefined) throw refusalOf(answer, vm);
-      known.set(answer.host, await whyNotStart(judged, definition, answer.host, signal));
+      const blocks = await blocksOn(judged, { vm: definition, target: answer.host }, signal);
+      known.set(answer.host, blocksText(blocks));
+      tie ??= blocks.find(({ rule }) => propertiesOf(rule).cause === "vm")?.message;
     }
   }
 
@@ -280,7 +278,7 @@ export class VmController implements VmPlane {
     return await this.#alone(vm, async () => {
       const { placements } = this.#options;
       if (request.action === "start") {
-        const result = await this.#start(vm, request.host, signal);
+        const result = await this.#start(vm, request.host, actor, signal);
         placements.started(result, actor);
         return result;
       }
@@ -366,7 +364,7 @@ export class VmController implements VmPlane {
     return failover.isOff(copy.host) && failover.lostWith(vm) === undefined ? copy : undefined;
   }
 
-  async #start(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<VmPowerResult> {
+  async #start(vm: VmId, host: HostName | undefined, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
     const { world, snapshot, refreshHosts, failover } = this.#options;
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
@@ -379,19 +377,48 @@ export class VmController implements VmPlane {
     const stranded = onFailedHost ?? (await this.#missingCopy(vm));
     const kept = await this.#backupElsewhere(plan, stranded !== undefined, signal);
     if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
-    else if (plan.definitionFrom !== null) {
-      const source = world.hypervisor(plan.definitionFrom);
-      const stored = await source.storedDefinition(vm, signal);
-      await storeReplaced(this.#options, { vm, name: plan.name }, plan.host, signal);
-      await moveDefinitionWithFiles(world, [plan.definitionFrom, plan.host], { id: vm, name: plan.name }, signal);
-      if (stored?.isAutostarted === true) await world.hypervisor(plan.host).setAutostart(vm, true, signal);
-    }
+    else if (plan.definitionFrom !== null) await this.#moveDefinition(plan, plan.definitionFrom, actor, signal);
     const start = async (): Promise<void> => await world.hypervisor(plan.host).start(vm, signal);
     await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
     if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
     const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
     const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why, ...warned } as const;
     return await this.#after(done, stranded === undefined ? (plan.definitionFrom ?? plan.host) : plan.host);
+  }
+
+  /** Snapshots and checkpoints need the journal of a migration. Other VMs do not wait for the queue. */
+  async #moveDefinition(
+    { vm, name, host }: StartPlan,
+    from: HostName,
+    actor: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, moves } = this.#options;
+    const source = world.hypervisor(from);
+    const [stored, described] = await Promise.all([source.storedDefinition(vm, signal), source.describeVm(vm, signal)]);
+    await storeReplaced(this.#options, { vm, name }, host, signal);
+    if (described?.snapshotCount === 0 && described.hasCheckpoints !== true) {
+      await moveDefinitionWithFiles(world, [from, host], { id: vm, name }, signal);
+      if (stored?.isAutostarted === true) await world.hypervisor(host).setAutostart(vm, true, signal);
+      return;
+    }
+    // A migration would choose its source by itself, and might take an outdated definition.
+    const other = this.#options.snapshot().vms.find((copy) => copy.id === vm && copy.host !== from);
+    if (other !== undefined)
+      throw new TrunklineError(
+        "vm.no-place",
+        `${name} has snapshots or checkpoints on ${from}, and another definition on ${other.host}`,
+      );
+    let move = await moves.request({ ...defaultMoveOptions, vm, target: host, allowOffline: true }, actor, signal);
+    while (move.report === null) {
+      await world.clock.sleep(limits.movePollMs, signal);
+      move = await moves.find(move.request.id);
+    }
+    if (move.report.outcome !== "completed")
+      throw new TrunklineError(
+        "vm.no-place",
+        `${name} was not moved to ${host}: ${move.report.failure?.message ?? move.report.outcome}`,
+      );
   }
 
   /**
@@ -507,18 +534,6 @@ export class VmController implements VmPlane {
     if (otherwise === "stopped") return first;
     throw new TrunklineError("vm.not-running", `${first.name} is not running`);
   }
-
-  async #tieOf(vm: VmObservation, parts: VmParts | undefined, signal: AbortSignal): Promise<string | undefined> {
-    const { world, failover } = this.#options;
-    if (vm.isLastSeen) return (await failover.whyHeld(vm.id, vm.host)) ?? undefined;
-    if (parts === undefined) return `${vm.host} did not report the VM's properties`;
-    if (!parts.stored.known) return parts.stored.why;
-    const stored = parts.stored.value;
-    const tie = tieOf(parts.current, stored, vm.host);
-    if (tie !== undefined || (stored?.uefiVariables === undefined && stored?.hasTpmState !== true)) return tie;
-    const files = await tryRead(readVmFiles(world, vm.host, vm.id, signal));
-    return files.known ? undefined : files.why;
-  }
 }
 
 async function resetOn(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal): Promise<void> {
@@ -619,19 +634,4 @@ async function gatherVmDetails(
 function consolesOf({ needs }: VmDescription): readonly ConsoleKind[] {
   const hasScreen = needs?.consoles.some(({ kind }) => kind === "vnc") ?? false;
   return [...(hasScreen ? (["vnc"] as const) : []), ...(needs?.hasSerialPort === true ? (["serial"] as const) : [])];
-}
-
-/** Finds a part of a VM that a start on another host would leave behind. UEFI variables and TPM state are copied. */
-function tieOf(
-  { hostDevices, needs, snapshotCount, hasCheckpoints }: VmDescription,
-  stored: StoredDefinition | undefined,
-  host: HostName,
-): string | undefined {
-  if (hostDevices.length > 0) return `the VM uses ${hostDevices.join(", ")} of ${host}`;
-  const [folder] = needs?.sharedFolders ?? [];
-  if (folder !== undefined) return `the guest mounts ${folder.path ?? folder.tag} of ${host}`;
-  if (needs?.tpmBackend !== undefined && stored?.hasTpmState !== true) return `the VM's TPM is on ${host}`;
-  if (stored?.hasSavedMemory === true) return `the VM's saved memory is on ${host}`;
-  if (hasCheckpoints === true) return `the checkpoints of the VM's backups are on ${host}`;
-  return snapshotCount > 0 ? `the VM's snapshot data is on ${host}` : undefined;
 }

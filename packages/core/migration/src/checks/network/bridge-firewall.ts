@@ -28,7 +28,7 @@ export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): 
   const { targetFirewall, sourceFirewall } = path;
   const bridge = bridgeOfNic(nic, facts.targetNetworking);
   if (targetFirewall === undefined || bridge === undefined) return [];
-  const about = { rule: "bridge-firewall", subject: `${target}/${bridge.name}` };
+  const about = { rule: "bridge-firewall", subject: `${target}/${bridge.name}` } as const;
   const doubt = (why: string): CheckResult => ({
     ...about,
     severity: "unknown",

@@ -9,7 +9,7 @@ import { firstWith } from "../version-rules.ts";
 export function distance(facts: MoveFacts): readonly CheckResult[] {
   const { roundTripMs, longestRoundTripMs } = facts.migrationNetwork;
   if (roundTripMs === undefined || roundTripMs < limits.farMs) return [];
-  const base = { rule: "distance", subject: `${facts.source} to ${facts.target}` };
+  const base = { rule: "distance", subject: `${facts.source} to ${facts.target}` } as const;
   if (longestRoundTripMs !== undefined) {
     const message = `the round-trip time to ${facts.target} varies from ${text(roundTripMs)} to ${text(longestRoundTripMs)}, so a host or link is probably busy: this can extend the pause of the guest during the switchover`;
     return [{ ...base, severity: "warn", message }];

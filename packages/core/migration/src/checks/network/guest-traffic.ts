@@ -22,8 +22,12 @@ export function guestTrafficPasses(facts: MoveFacts): readonly CheckResult[] {
       ? vlans.value.map((vlan) => vlanVerdict(facts, nic, vlan, port))
       : [unobserved(facts, vlans.why)];
     return [
-      ...ofVlans.map((verdict) => ({ rule: "guest-vlan", subject, ...verdict })),
-      ...sizeVerdicts(facts, nic, traffic, port).map((verdict) => ({ rule: "frame-size", subject, ...verdict })),
+      ...ofVlans.map((verdict) => ({ rule: "guest-vlan" as const, subject, ...verdict })),
+      ...sizeVerdicts(facts, nic, traffic, port).map((verdict) => ({
+        rule: "frame-size" as const,
+        subject,
+        ...verdict,
+      })),
     ];
   });
 }

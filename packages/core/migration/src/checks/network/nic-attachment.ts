@@ -34,7 +34,7 @@ function attachmentOf(facts: MoveFacts, nic: VmNic): readonly CheckResult[] {
   if (nic.network !== undefined) return networkAttachment(facts, nic, nic.network);
   if (nic.kind === "direct" || nic.kind === "hostdev") return deviceAttachment(facts, nic);
   if (nic.bridge !== undefined) return bridgeAttachment(facts, nic, nic.bridge);
-  const about = { rule: "bridge-present", subject: `${facts.vm.name}/${nic.mac}` };
+  const about = { rule: "bridge-present", subject: `${facts.vm.name}/${nic.mac}` } as const;
   if (nic.kind === "user")
     return [
       {

@@ -151,7 +151,7 @@ function sameNetwork(
 }
 
 /** Returns the tags as text. Undefined if they are unknown, or if the host sends no frame of one of the NIC's VLANs. */
-function tagsOnCables(nic: VmNic, networking: HostNetworking): string | undefined {
+export function tagsOnCables(nic: VmNic, networking: HostNetworking): string | undefined {
   const found = nicUplinks(nic, networking);
   if (found?.known !== true) return undefined;
   const byVlan = found.value.map(({ uplinks }) =>

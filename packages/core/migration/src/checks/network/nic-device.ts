@@ -7,7 +7,9 @@ export function deviceAttachment(facts: MoveFacts, nic: VmNic): readonly CheckRe
   return nic.kind === "hostdev" ? [passedThrough(facts, nic)] : macvtapAttachment(facts, nic);
 }
 
-function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): readonly CheckResult[] {
+/** @param device the card on the target. */
+export function macvtapAttachment(facts: MoveFacts, nic: VmNic, device = nic.device): readonly CheckResult[] {
+  const { mac, mtu, network } = nic;
   const { vm, source, target, targetNetworking } = facts;
   const rule = "nic-device";
   if (device === undefined)
@@ -39,11 +41,14 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
         severity: "block",
         subject,
         message: `${target} has no network device ${device}, which the macvtap interface of ${vm.name} (${mac}) uses`,
-        fix: addDevice(facts, device),
+        fix:
+          network === undefined
+            ? addDevice(facts, device)
+            : `name a card of ${target} in the libvirt network; on ${target}: ${commandLine`virsh net-edit ${network}`}`,
       },
     ];
   const before = facts.sourceNetworking.devices;
-  const need = mtu ?? (before.known ? before.value.find(({ name }) => name === device)?.mtu : undefined);
+  const need = mtu ?? (before.known ? before.value.find(({ name }) => name === nic.device)?.mtu : undefined);
   const results: CheckResult[] = [
     { rule, severity: "pass", subject, message: `${target} has the network device ${device}, like ${source}` },
   ];

@@ -1,5 +1,5 @@
 import type { PortVlans } from "@trunkline/fabric";
-import type { VirtualNetwork } from "@trunkline/model";
+import type { VirtualNetwork, VmNic } from "@trunkline/model";
 import type { AddressFamily, BridgeFirewall } from "../../firewall/rules.ts";
 import type { Known } from "../known.ts";
 
@@ -141,3 +141,28 @@ export function bridgeOfNic(
       : (networks.value.find((candidate) => candidate.name === network)?.bridge ?? bridge);
   return bridges.find((candidate) => candidate.name === name);
 }
+
+export const networkOfNic = ({ network }: VmNic, { networks }: HostNetworking): VirtualNetwork | undefined =>
+  networks.known ? networks.value.find(({ name }) => name === network) : undefined;
+
+/**
+ * Returns the VLANs that libvirt gives a NIC on this host: those of its definition, else those of its port group or of
+ * the default group, else those of the network (formatnetwork, "Setting VLAN tag").
+ */
+export function vlansOn(nic: VmNic, networking: HostNetworking): readonly number[] {
+  const network = networkOfNic(nic, networking);
+  const { vlans, portGroup, inheritsVlans = vlans.length === 0 || portGroup !== undefined } = nic;
+  if (network === undefined || !inheritsVlans) return vlans;
+  const group = network.portGroups?.find(({ name, isDefault }) =>
+    portGroup === undefined ? isDefault : name === portGroup,
+  );
+  return group !== undefined && group.vlans.length > 0 ? group.vlans : (network.vlans ?? []);
+}
+
+/** Returns the VLANs of a NIC on its own host. Undefined if they come from a network that could not be read. */
+export function currentVlans(nic: VmNic, networking: HostNetworking | undefined): readonly number[] | undefined {
+  if (nic.vlans.length > 0 || nic.inheritsVlans !== undefined) return nic.vlans;
+  return networking && networkOfNic(nic, networking) && vlansOn(nic, networking);
+}
+
+export const withVlans = (nic: VmNic, vlans: readonly number[]): VmNic => ({ ...nic, vlans, inheritsVlans: false });

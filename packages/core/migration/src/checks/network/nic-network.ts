@@ -1,12 +1,14 @@
 import { commandLine } from "@trunkline/model";
-import type { CheckResult, NetworkForward, VirtualNetwork, VmNic } from "@trunkline/model";
+import type { CheckResult, NetworkForward, VirtualNetwork, VmDescription, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
-import { bridgeAttachment } from "./nic-bridge.ts";
+import { bridgeAttachment, tagsOnCables } from "./nic-bridge.ts";
+import { macvtapAttachment } from "./nic-device.ts";
+import { currentVlans, networkOfNic, vlansOn, withVlans } from "./nic-facts.ts";
 
 export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): readonly CheckResult[] {
   const { vm, source, target } = facts;
   const { networks } = facts.targetNetworking;
-  const about = { rule: "network-present", subject: `${target}/${name}` };
+  const about = { rule: "network-present", subject: `${target}/${name}` } as const;
   if (!networks.known)
     return [
       {
@@ -35,14 +37,16 @@ export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): r
         fix: `on ${target}: ${commandLine`virsh net-start ${name}`}`,
       },
     ];
-  const known = facts.sourceNetworking.networks;
-  const now = known.known ? known.value.find((candidate) => candidate.name === name) : undefined;
+  const now = networkOfNic(nic, facts.sourceNetworking);
   const results: CheckResult[] = [
     { ...about, severity: "pass", message: `${target} has the libvirt network ${name}, and it is active` },
     ...sameKind(facts, now, network),
-    ...portGroupOnTarget(facts, nic, now, network),
+    ...sameVlans(facts, nic, network),
     ...lostConnections(facts, now, network),
   ];
+  // libvirt may choose any card of the network.
+  if (network.forward === "macvtap")
+    return [...results, ...(network.devices ?? []).flatMap((device) => macvtapAttachment(facts, nic, device))];
   if (network.forward !== "bridge" || network.bridge === undefined) return results;
   const { isOpenVSwitch: _source, ...plain } = nic;
   const onTarget = network.isOpenVSwitch === true ? { ...plain, isOpenVSwitch: true } : plain;
@@ -85,41 +89,40 @@ const forwardNames: Readonly<Record<NetworkForward, string>> = {
   hostdev: "a pool of the host's cards",
 };
 
-/** libvirt ignores a port group that it does not find, and with it the VLAN (networkAllocatePort). */
-function portGroupOnTarget(
-  { vm, source, target }: MoveFacts,
-  { portGroup }: VmNic,
-  now: VirtualNetwork | undefined,
-  { name, portGroups = [] }: VirtualNetwork,
-): readonly CheckResult[] {
-  if (portGroup === undefined) return [];
-  const before = now?.portGroups?.find((group) => group.name === portGroup);
-  const group = portGroups.find((candidate) => candidate.name === portGroup);
-  const subject = `${target}/${name}/${portGroup}`;
-  const fix = `on ${target}: ${commandLine`virsh net-edit ${name}`}; on ${source}, ${commandLine`virsh net-dumpxml ${name}`} shows what it should be`;
-  if (group === undefined)
-    return [
-      {
-        rule: "network-present",
-        severity: "block",
-        subject,
-        message: `the libvirt network ${name} on ${target} has no port group ${portGroup}: ${vm.name} would lose the VLAN of this port group`,
-        fix,
-      },
-    ];
-  if (before === undefined || before.vlans.join() === group.vlans.join()) return [];
-  const text = ({ vlans }: { readonly vlans: readonly number[] }): string =>
-    vlans.length === 0 ? "no VLAN" : `VLAN ${vlans.join(", ")}`;
-  return [
-    {
-      rule: "same-network",
-      severity: "warn",
-      subject,
-      message: `the port group ${portGroup} of ${name} sets ${text(before)} on ${source} but ${text(group)} on ${target}`,
-      fix,
-    },
-  ];
+/** Returns the VM with the VLANs that its tagged NICs get on the target. */
+export function withTargetVlans({ vm, targetNetworking }: MoveFacts): VmDescription {
+  const nics = vm.nics.map((nic) => {
+    const vlans = vlansOn(nic, targetNetworking);
+    return vlans.length === 0 || nic.vlans.length === 0 ? nic : withVlans(nic, vlans);
+  });
+  return { ...vm, nics };
 }
+
+/** libvirt chooses the VLANs again on the target, and ignores a port group that it does not find (networkAllocatePort). */
+function sameVlans(facts: MoveFacts, nic: VmNic, { name, portGroups = [] }: VirtualNetwork): readonly CheckResult[] {
+  const { vm, source, target, sourceNetworking, targetNetworking, vlanProofs } = facts;
+  const { portGroup, mac } = nic;
+  const subject = [target, name, portGroup ?? []].flat().join("/");
+  const fix = `on ${target}: ${commandLine`virsh net-edit ${name}`}; on ${source}, ${commandLine`virsh net-dumpxml ${name}`} shows what it should be`;
+  if (portGroup !== undefined && !portGroups.some((group) => group.name === portGroup)) {
+    const message = `the libvirt network ${name} on ${target} has no port group ${portGroup}: ${vm.name} would lose the VLAN of this port group`;
+    return [{ rule: "network-present", severity: "block", subject, message, fix }];
+  }
+  const [before, after] = [currentVlans(nic, sourceNetworking), vlansOn(nic, targetNetworking)];
+  if (before === undefined || vlansText(before) === vlansText(after)) return [];
+  // A bridge on a VLAN device, or a switch port, may add the tag that libvirt sets on the other host.
+  if (before.length === 0 || after.length === 0) {
+    const tags = tagsOnCables(withVlans(nic, before), sourceNetworking);
+    const proof = vlanProofs.find((one) => one.mac === mac)?.isHeard;
+    const isHeard = proof?.known === true && proof.value && before.length + after.length === 1;
+    if (isHeard || (tags !== undefined && tags === tagsOnCables(nic, targetNetworking))) return [];
+  }
+  const message = `the libvirt network ${name} gives ${vm.name} (${mac}) ${vlansText(before)} on ${source} but ${vlansText(after)} on ${target}`;
+  return [{ rule: "same-network", severity: "block", subject, message, fix }];
+}
+
+const vlansText = (vlans: readonly number[]): string =>
+  vlans.length === 0 ? "no VLAN" : `VLAN ${vlans.toSorted((one, other) => one - other).join(", ")}`;
 
 /** Warns about connections that end because the host itself provides the network. */
 function lostConnections(

@@ -4,7 +4,7 @@ import type { Nic } from "@trunkline/fabric";
 import type { VmNic } from "@trunkline/model";
 import { known, unknown } from "../known.ts";
 import type { Known } from "../known.ts";
-import { bridgeOfNic } from "./nic-facts.ts";
+import { bridgeOfNic, currentVlans, vlansOn } from "./nic-facts.ts";
 import type { HostBridge, HostCable, HostNetworking, HostUplink } from "./nic-facts.ts";
 
 export interface NicUplinks {
@@ -50,7 +50,7 @@ export function attachmentsOf(
   const bridge = nic.bridge ?? found?.name;
   if (bridge === undefined) return [];
   const byHook = found === undefined ? undefined : vlanByHook(nic, found);
-  const vlans = byHook === undefined ? nic.vlans : [byHook];
+  const vlans = byHook === undefined ? (currentVlans(nic, networking) ?? []) : [byHook];
   return vlans.length === 0 ? [{ bridge }] : vlans.map((vlan) => ({ bridge, vlan }));
 }
 
@@ -59,12 +59,10 @@ export function vlanByHook({ vlans, port = "" }: VmNic, { nicVlans, defaultVlan 
   return vlans.length > 0 || nicVlans?.[port] === defaultVlan ? undefined : nicVlans?.[port];
 }
 
-function vlansInside(nic: VmNic, { make, defaultVlan }: HostBridge, { networks }: HostNetworking): readonly number[] {
+function vlansInside(nic: VmNic, { make, defaultVlan }: HostBridge, networking: HostNetworking): readonly number[] {
   if (make === "linux" && defaultVlan === undefined) return [];
-  const network = networks.known ? networks.value.find(({ name }) => name === nic.network) : undefined;
-  const group = network?.portGroups?.find(({ name }) => name === nic.portGroup);
-  const tags = [group?.vlans, nic.vlans, network?.vlans].find((vlans) => vlans !== undefined && vlans.length > 0);
-  return tags ?? (defaultVlan === undefined ? [] : [defaultVlan]);
+  const tags = vlansOn(nic, networking);
+  return tags.length > 0 || defaultVlan === undefined ? tags : [defaultVlan];
 }
 
 function uplinkFor(uplink: HostUplink, vlan?: number): NicUplink {

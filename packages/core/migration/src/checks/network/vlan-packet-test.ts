@@ -11,7 +11,7 @@ import type { VlanProof } from "./nic-facts.ts";
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult {
-  const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` };
+  const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` } as const;
   const { isHeard, heldSince } = proof;
   if (isHeard.known) {
     const verdict = isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof);

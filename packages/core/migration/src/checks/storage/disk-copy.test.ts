@@ -1,5 +1,6 @@
+import { rulesWith } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
-import { acceptBlocks, bindingRules } from "../accepted.ts";
+import { acceptBlocks } from "../accepted.ts";
 import { diskCopied, layout, storageCases, targetImage } from "../cases/storage.fixture.ts";
 import { checkMove } from "../checks.ts";
 import { diskCopiesOf } from "./disk-copy.ts";
@@ -13,7 +14,7 @@ describe("a disk that other VMs may use", () => {
   it.each(blocked)("%s: %s: is not copied, and the block cannot be accepted", (_rule, _when, change) => {
     const move = facts(change);
     expect(diskCopiesOf(move)).toEqual([]);
-    const judged = acceptBlocks(checkMove(move), bindingRules, "ada");
+    const judged = acceptBlocks(checkMove(move), rulesWith("binding"), "ada");
     expect(judged.find(({ rule }) => rule === "disk-shared")).toMatchObject({ severity: "block" });
   });
 

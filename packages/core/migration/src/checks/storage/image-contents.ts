@@ -36,7 +36,7 @@ export function unlistedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[
   return copiedDisks(facts).flatMap(({ target: disk, path }): readonly CheckResult[] => {
     const image = images?.get(disk);
     if (image === undefined) return [];
-    const about = { rule: "snapshots", subject: `${vm.name}/${disk}` };
+    const about = { rule: "snapshots", subject: `${vm.name}/${disk}` } as const;
     const list = `on ${source}: ${commandLine`qemu-img snapshot -U -l ${path}`}`;
     if (!image.known) {
       const message = `it is unknown whether ${path} contains snapshots, which the copy would lack: ${image.why}`;

@@ -13,7 +13,7 @@ export function sharedFoldersOnTarget(facts: MoveFacts): readonly CheckResult[] 
 function folderOnTarget(facts: MoveFacts, { tag, path }: VmSharedFolder): readonly CheckResult[] {
   const { vm, source, target, sharedFolders = [] } = facts;
   if (path === undefined) return [];
-  const about = { rule: "shared-folder", subject: `${vm.name}/${tag}` };
+  const about = { rule: "shared-folder", subject: `${vm.name}/${tag}` } as const;
   const fix = `mount the storage that ${source} has at ${path} on ${target} too, under the same path`;
   const found = sharedFolders.find((one) => one.path === path)?.found ?? { kind: "unknown", why: "it was not read" };
   switch (found.kind) {
@@ -59,7 +59,7 @@ const oldestQemu: Version = { major: 8, minor: 2, patch: 0 };
 
 function versionsMigrate(facts: MoveFacts, folders: readonly VmSharedFolder[]): CheckResult {
   const { vm, source, target, sourceHost, targetHost, virtiofsd } = facts;
-  const about = { rule: "virtiofs", subject: vm.name };
+  const about = { rule: "virtiofs", subject: vm.name } as const;
   const needed = "a virtiofs folder needs libvirt 10.5, QEMU 8.2 and virtiofsd 1.11 or later to migrate";
   const hosts = [
     { name: source, host: sourceHost, daemon: virtiofsd?.source },

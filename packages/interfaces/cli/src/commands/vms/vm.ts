@@ -110,16 +110,25 @@ function stoppedVm({ vms }: Snapshot, wanted: string): VmObservation {
 }
 
 async function targets(wanted: string, options: TargetOptions): Promise<void> {
-  const snapshot = await placementSnapshot(options);
-  const found = vmsNamed(snapshot.vms, wanted);
-  const ids = [...new Set(found.map(({ id }) => id))];
-  if (ids.length > 1)
-    throw new TrunklineError("vm.ambiguous", `${ids.length} VMs match "${wanted}": ${ids.join(", ")}`);
-  const [id] = ids;
-  const answer = id === undefined ? undefined : targetsOf({ snapshot, arrivals: [], resting: new Map() }, id);
-  if (answer === undefined) throw new TrunklineError("vm.unknown", `no reachable host runs a VM "${wanted}"`);
+  const unknownVm = (): TrunklineError => new TrunklineError("vm.unknown", `no reachable host runs a VM "${wanted}"`);
+  const idIn = ({ vms }: Snapshot): VmId => {
+    const ids = [...new Set(vmsNamed(vms, wanted).map(({ id }) => id))];
+    if (ids.length > 1)
+      throw new TrunklineError("vm.ambiguous", `${ids.length} VMs match "${wanted}": ${ids.join(", ")}`);
+    if (ids[0] === undefined) throw unknownVm();
+    return ids[0];
+  };
+  const snapshot = options.from === undefined ? undefined : await savedSnapshot(options.from);
+  const answer =
+    snapshot === undefined
+      ? await withClient(options, { acts: false }, async (access) => {
+          const params = { id: idIn(await freshSnapshot(access)) };
+          return await access.client.call("vms.targets", { params }, { signal: requestTimeout("long") });
+        })
+      : targetsOf({ snapshot, arrivals: [], resting: new Map() }, idIn(snapshot));
+  if (answer === undefined) throw unknownVm();
   if (options.json === true) printJson(answer);
-  else printText(targetsText(answer));
+  else printText([targetsText(answer), (answer.unknowns ?? []).map((unknown) => unknownsText([unknown]))]);
 }
 
 async function list(options: GlobalOptions): Promise<void> {

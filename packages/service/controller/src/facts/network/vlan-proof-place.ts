@@ -1,6 +1,6 @@
+import { bridgeOfNic, known, networkOfNic, nicUplinks, unknown, withVlans } from "@trunkline/migration";
 import type { HostBridge, HostNetworking, Known, NicUplink } from "@trunkline/migration";
-import { bridgeOfNic, known, nicUplinks, unknown } from "@trunkline/migration";
-import type { HostName, VirtualNetwork, VmNic } from "@trunkline/model";
+import type { HostName, VmNic } from "@trunkline/model";
 import type { HostLink } from "@trunkline/ports";
 import type { NetworkingReading } from "../../network/host-bridges.ts";
 
@@ -28,7 +28,7 @@ export interface TriedNic {
 
 /** @returns undefined if the network ends at the host or the bridge is missing. Other checks report missing bridges. */
 export function placeOf(nic: VmNic, host: HostName, networking: NetworkingReading): Known<UplinkPlace> | undefined {
-  const network = networkOf(nic, networking);
+  const network = networkOfNic(nic, networking);
   if (network !== undefined && !["bridge", "macvtap"].includes(network.forward ?? "bridge")) return undefined;
   if (nic.kind === "direct") return devicePlace(network?.devices?.[0] ?? nic.device, networking);
   if (nic.kind !== "bridge" && nic.kind !== "network") return undefined;
@@ -86,7 +86,7 @@ export function uplinksFor(end: NicEnd, tag: number): readonly UplinkVlan[] {
 }
 
 function taggedPlace({ host, nic, networking, place }: NicEnd, tag: number): UplinkPlace {
-  const tagged = placeOf({ ...nic, vlans: [tag], portGroup: undefined }, host, networking);
+  const tagged = placeOf(withVlans(nic, [tag]), host, networking);
   const ports = bridgeOfNic(nic, networking)?.uplinks;
   const uplinks = (tagged?.known === true ? tagged.value.uplinks : []).map((uplink) => {
     if (uplink.vlan !== undefined) return uplink;
@@ -110,10 +110,6 @@ const withAllVlans = (bridge: HostBridge): HostBridge => ({
     (uplink.vlans?.kind ?? "unknown") === "unknown" ? { ...uplink, vlans: { kind: "trunk", trunks: "all" } } : uplink,
   ),
 });
-
-function networkOf({ network }: VmNic, { networks }: NetworkingReading): VirtualNetwork | undefined {
-  return network !== undefined && networks.known ? networks.value.find(({ name }) => name === network) : undefined;
-}
 
 function devicePlace(name: string | undefined, { devices }: NetworkingReading): Known<UplinkPlace> | undefined {
   const device = devices.known ? devices.value.find((candidate) => candidate.name === name) : undefined;

@@ -34,7 +34,7 @@ export async function askAgain(
   if (vm === undefined) return undefined;
   for (const one of unreached) if (!(await passes(world, request, vm, one, signal))) return undefined;
   if (!(await runsThere())) return undefined;
-  const about = { rule: "reached", subject: vm.name };
+  const about = { rule: "reached", subject: vm.name } as const;
   const since = `since ${world.clock.timestamp().replace(/\.\d+Z$/, "Z")}`;
   const isOneWay = unreached.some(({ test }) => test === "broadcast");
   const check: CheckResult = isOneWay

@@ -85,7 +85,7 @@ export class NicAddresses {
     const names = addresses.map(({ mac, tag }) => (tag === 0 ? mac : `${mac} in VLAN ${tag}`));
     const more = names.length - limits.namedAddresses;
     const what = `further addresses of ${vmName} (${names.slice(0, limits.namedAddresses).join(", ")}${more > 0 ? ` and ${more} more` : ""})`;
-    const about = { rule: "guest-addresses", subject: `${vmName}/${nic.mac}` };
+    const about = { rule: "guest-addresses", subject: `${vmName}/${nic.mac}` } as const;
     const failure = results.find((result) => !result.known);
     if (failure === undefined) return [{ ...about, severity: "pass", message: `${host} announced ${what}` }];
     const message = `${host} could not announce ${what}, so they may be unreachable until they send: ${failure.why}`;

@@ -1,0 +1,191 @@
+/** Declares every check, and what its results mean. Decisions ask this table, and keep no lists of names. */
+
+export interface RuleProperties {
+  /**
+   * `network`: whether the VM stays reachable; a warning or an unknown result makes a host the second choice. `data`:
+   * whether the target has the VM's data. `paths`: the paths of its traffic.
+   */
+  readonly topics: readonly ("network" | "data" | "paths")[];
+  /**
+   * `binding`: nobody can accept the block, because a VM could run twice or stay paused, disks could be overwritten or
+   * diverge, or the host takes no VMs. `held`: can be accepted, and stays in force while a host cannot be read.
+   */
+  readonly block: "acceptable" | "binding" | "held";
+  /**
+   * `live`: only to live migrations. `running`: to a VM that will run, so the move of a stopped VM only warns.
+   * `planned`: not to restarts after a failure.
+   */
+  readonly applies: "always" | "live" | "running" | "planned";
+  /** The result which means that the VM might crash or lose its disks. It blocks optional migrations. */
+  readonly risk: "unknown" | "warn" | null;
+  /**
+   * `vm`: no other host would pass. `room`, `neighbours`: memory or rules of the other VMs, which a plan judges for all
+   * its VMs together. `local-disk`: a copy of the disk removes the block.
+   */
+  readonly cause: "host" | "vm" | "room" | "neighbours" | "local-disk";
+  /** A block means that the VM has no network at all. */
+  readonly cutsOff?: true;
+  /** A block explains why QEMU itself refuses the migration. */
+  readonly stopsQemu?: true;
+}
+
+const other: RuleProperties = { topics: [], block: "acceptable", applies: "always", risk: null, cause: "host" };
+const network: RuleProperties = { ...other, topics: ["network"] };
+const data: RuleProperties = { ...other, topics: ["data"], risk: "unknown" };
+const paths: RuleProperties = { ...other, topics: ["paths"] };
+
+const rules = {
+  addressing: other,
+  announce: other,
+  announced: other,
+  "announced-again": other,
+  autostart: other,
+  "batch-order": { ...other, applies: "live" },
+  "block-job": { ...other, applies: "live" },
+  "bridge-firewall": { ...network, block: "held" },
+  "bridge-mtu": { ...network, block: "held" },
+  "bridge-present": { ...network, block: "held", cutsOff: true },
+  "cable-loop": other,
+  "chatty-peers": { ...other, applies: "planned" },
+  checkpoints: other,
+  "client-silence": other,
+  "cluster-vlans": other,
+  "connection-tracking": { ...network, applies: "live" },
+  "console-address": other,
+  "controller-vm": { ...other, block: "binding" },
+  convergence: other,
+  "cpu-compatible": { ...other, risk: "unknown" },
+  "cpu-pinning": other,
+  "cpu-reservation": { ...other, applies: "running", cause: "neighbours" },
+  "cpu-threads": other,
+  "cpu-vmx": other,
+  "device-name": other,
+  "disk-checkpoints": other,
+  "disk-copy": { ...data, block: "binding" },
+  "disk-encrypted": { ...other, block: "binding" },
+  "disk-place": { ...data, block: "binding" },
+  "disk-reachable": { ...data, cause: "local-disk" },
+  "disk-room": other,
+  "disk-shared": { ...data, block: "binding" },
+  "disk-snapshots": other,
+  distance: other,
+  drbd: data,
+  duplicate: other,
+  "evpn-frozen": other,
+  "evpn-host-route": other,
+  "evpn-moves": other,
+  "evpn-new-leaf": other,
+  "evpn-old-leaf": other,
+  "evpn-sequence": other,
+  "evpn-switch": other,
+  "fabric-document": other,
+  "fhrp-election": other,
+  "fhrp-half-filtered": other,
+  "frame-size": { ...network, block: "held" },
+  "frames-handed-over": other,
+  "gateway-at-target": { ...network, cutsOff: true },
+  "guest-addresses": other,
+  "guest-clock": other,
+  "guest-vlan": { ...network, block: "held" },
+  "host-bound-network": network,
+  "host-can-suspend": other,
+  "host-device": { ...other, applies: "running", cause: "vm", stopsQemu: true },
+  "host-file": data,
+  "host-local-backing": other,
+  "host-space": other,
+  "huge-pages": { ...other, applies: "running" },
+  "identity-collision": { ...other, block: "binding" },
+  "interconnect-loss": other,
+  "job-in-progress": { ...other, cause: "vm" },
+  "lag-members": other,
+  "libvirt-secret": other,
+  "link-errors": other,
+  "listen-address": other,
+  "machine-type": other,
+  "manager-check": other,
+  "manager-group": other,
+  "manager-ha": other,
+  "memory-fits": { ...other, applies: "running", cause: "room" },
+  "migration-network": other,
+  "move-bandwidth": { ...other, applies: "live" },
+  "move-limits": { ...other, applies: "live" },
+  "move-network": { ...other, applies: "live" },
+  "mtu-path": network,
+  "network-applied": other,
+  "network-filter": network,
+  "network-present": network,
+  "nic-device": { ...network, block: "held" },
+  "node-address": other,
+  "not-checked": other,
+  "not-migratable": { ...other, applies: "live", stopsQemu: true },
+  "numa-nodes": other,
+  "other-disk": { ...other, block: "binding", cause: "local-disk" },
+  "other-manager": other,
+  "parallel-failure": { ...other, risk: "warn" },
+  "peer-link": other,
+  "placement-rules": { ...other, cause: "neighbours" },
+  "port-group": { ...network, cutsOff: true },
+  "post-copy-recovery": { ...other, risk: "warn" },
+  "power-answers": other,
+  "power-identity": other,
+  "power-orders": other,
+  "qemu-older": other,
+  reached: network,
+  refused: other,
+  restart: other,
+  "runs-once": other,
+  "same-network": { ...network, block: "held", cutsOff: true },
+  "saved-memory": { ...other, cause: "vm" },
+  "security-driver": other,
+  "session-answered": other,
+  "shared-folder": data,
+  "shared-memory": { ...other, applies: "live", stopsQemu: true },
+  "single-point": paths,
+  "snapshot-only": { ...data, topics: ["network", "data"] },
+  snapshots: data,
+  "spanning-tree": { ...network, applies: "live" },
+  "split-brain": other,
+  "stateful-asymmetry": other,
+  "storage-traffic": other,
+  "storage-unrecognised": data,
+  "stored-definition": other,
+  "stream-encrypted": other,
+  "switch-health": other,
+  "switch-learned": other,
+  "target-maintenance": { ...other, block: "binding" },
+  "target-quarantine": { ...other, block: "binding" },
+  "target-reachable": { ...other, block: "binding" },
+  "tcg-dirty-bitmap": other,
+  "tcg-dirty-race": { ...other, risk: "warn" },
+  teaming: other,
+  "tls-disk-copy": other,
+  "tls-rekey": { ...other, risk: "warn" },
+  tpm: other,
+  transport: other,
+  "trombone-egress": paths,
+  "trombone-ingress": paths,
+  "trunk-symmetry": other,
+  "undefined-vlan": other,
+  userfaultfd: other,
+  virtiofs: { ...other, applies: "live", stopsQemu: true },
+  "vlan-heard": { ...network, block: "held" },
+  "vlan-path": { ...network, cutsOff: true },
+  "vlan-sprawl": other,
+  "vlan-trunked": { ...network, block: "held", cutsOff: true },
+  "vm-files": other,
+  "vm-location": { ...other, block: "binding", cause: "vm" },
+  "vsock-cid": { ...other, applies: "running" },
+  "wake-on-lan-enabled": other,
+  "wake-packet-arrives": other,
+  witness: other,
+} satisfies Record<string, RuleProperties>;
+
+export type CheckRule = keyof typeof rules;
+
+const byName: ReadonlyMap<string, RuleProperties> = new Map(Object.entries(rules));
+
+/** Error codes, and rules in the records of other versions, have no special properties. */
+export const propertiesOf = (rule: string): RuleProperties => byName.get(rule) ?? other;
+
+export const rulesWith = (block: RuleProperties["block"]): readonly string[] =>
+  [...byName].flatMap(([rule, properties]) => (properties.block === block ? rule : []));

@@ -1,0 +1,184 @@
+/**
+ * Answers whether a VM can run on a host. Dry runs, plans, migrations, starts and restarts all ask here. It changes
+ * nothing in the cluster; what it reads is added to the controller's knowledge.
+ */
+import { setMaxListeners } from "node:events";
+import {
+  acceptBlocks,
+  checkVm,
+  networkImpact,
+  olderQemu,
+  withoutOptionalRisks,
+  withoutOwnRisks,
+} from "@trunkline/migration";
+import type { MoveFacts, Purpose, StreamFacts } from "@trunkline/migration";
+import { TrunklineError, isBlocked } from "@trunkline/model";
+import type { CheckResult, HostName, MoveRequest, Prediction, Snapshot, VmObservation } from "@trunkline/model";
+import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
+import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
+import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
+import { gatherFacts } from "../facts/gather-facts.ts";
+import type { MoveQuestion } from "../facts/gather-facts.ts";
+import { withoutSourceTraffic } from "../facts/network/inspect-nics.ts";
+import { isOwnVm } from "../hosts/own-vm.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { controllerLimits } from "../limits.ts";
+import { placementsOf } from "../network/fabric-now.ts";
+import { checkPausedFiles, checkStoppedFiles } from "./check-vm-files.ts";
+import { followersOf } from "./followers.ts";
+import { holdBlocks } from "./hold-blocks.ts";
+import type { Expectation, MoveContext } from "./judged-move.ts";
+
+export interface VmQuestion {
+  readonly purpose: Purpose;
+  readonly vm: VmObservation;
+  readonly target: HostName;
+  /** The options of a migration or of the move of a stopped VM. */
+  readonly request?: MoveRequest;
+  readonly stream?: StreamFacts;
+}
+
+/** How the VM's memory or disks get to the target, with the checks that depend on this. */
+export interface PlannedCopy {
+  readonly predicted: Prediction;
+  readonly checks: readonly CheckResult[];
+  readonly stream?: StreamFacts;
+}
+
+export interface Judgement<Planned extends PlannedCopy> extends Expectation {
+  readonly facts: MoveFacts;
+  readonly copy: Planned;
+  /** Judges the same facts with a better prediction. */
+  readonly again: (copy: PlannedCopy) => Expectation;
+}
+
+/**
+ * @param planCopy may ask `isRefused`, so that a blocked migration does not wait for measurements.
+ * @throws vm.unknown if the VM has left its host; host.unknown; host.unreachable if nothing is known about the VM.
+ */
+export async function judgeVm<Planned extends PlannedCopy>(
+  context: MoveContext,
+  question: VmQuestion,
+  planCopy: (facts: MoveFacts, isRefused: () => boolean) => Planned | Promise<Planned>,
+  signal: AbortSignal,
+): Promise<Judgement<Planned>> {
+  const { purpose, request } = question;
+  setMaxListeners(controllerLimits.concurrentQuestions, signal);
+  const [facts, files] = await Promise.all([
+    factsFor(context, question, signal),
+    checkFiles(context, question, signal),
+  ]);
+  const ofFacts = checkVm(purpose, facts);
+  const held = await holdBlocks({ world: context.world, journal: context.store.journal }, purpose, facts, ofFacts);
+  const others = [...held, ...files, ...checkPlacement(context, question, facts)];
+  const decided = (found: readonly CheckResult[]): readonly CheckResult[] => {
+    if (request === undefined) return found;
+    const { origin, isOptional = false, by } = request.asked;
+    const avoidsRisks = purpose === "migration" && (origin === "drs" || isOptional);
+    return acceptBlocks(avoidsRisks ? withoutOptionalRisks(facts, found) : found, request.accept, by);
+  };
+  const again = ({ predicted, checks, stream }: PlannedCopy): Expectation => {
+    const impact = networkImpact(facts, predicted, purpose === "restart");
+    const found = checkVm(purpose, { ...facts, stream }, [...checks, ...impact.checks, ...others]);
+    const chooses = { target: isAutomatic(question), transport: request?.connections === undefined };
+    const safe = purpose === "migration" ? withoutOwnRisks(facts, found, chooses) : found;
+    return { checks: decided(safe), predicted, network: impact.network };
+  };
+  const copy = await planCopy(facts, () => isBlocked(decided([...ofFacts, ...held])));
+  return { ...again(copy), facts, copy, again };
+}
+
+const isAutomatic = ({ request }: VmQuestion): boolean => request !== undefined && request.asked.origin !== "operator";
+
+/** Checks what operators have decided: rules, reservations, maintenance and downgrades. */
+function checkPlacement(context: MoveContext, question: VmQuestion, facts: MoveFacts): readonly CheckResult[] {
+  const { snapshot, alongside, policy } = context;
+  const { purpose, vm, target, request } = question;
+  const others = alongside.filter((move) => move.vm !== vm.id);
+  const followers = request === undefined ? [] : followersOf(context, request);
+  const host = snapshot.hosts.find(({ name }) => name === target);
+  return [
+    ...new RuleIndex(snapshot, [...followers, ...others]).checks(vm, target, isAutomatic(question)),
+    ...(purpose === "migration" && isAutomatic(question) && policy.olderQemu !== true ? olderQemu(facts) : []),
+    new HostReservations(snapshot, others).check(vm, target),
+    host && whyHeld(host),
+  ].filter((check) => check !== undefined);
+}
+
+async function checkFiles(
+  { world }: MoveContext,
+  { purpose, vm, target }: VmQuestion,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  if (purpose === "start" || purpose === "stopped-move") return await checkStoppedFiles(world, vm, target, signal);
+  return purpose === "migration" && vm.power === "paused" ? await checkPausedFiles(world, vm, target, signal) : [];
+}
+
+async function factsFor(
+  context: MoveContext,
+  { purpose, vm, target, request, stream }: VmQuestion,
+  signal: AbortSignal,
+): Promise<MoveFacts> {
+  const { world, store, snapshot, alongside, vlanProofs, planView, policy } = context;
+  const question: MoveQuestion = {
+    vm,
+    target,
+    stream,
+    alongside,
+    vlanProofs,
+    planView,
+    driver: (purpose === "migration" ? request?.driver : undefined) ?? "client",
+    placements: placementsOf(snapshot),
+    memoryOvercommit: policy.memoryOvercommit,
+    copyStorage: request?.copyStorage && { copy: request.copyStorage, records: store.disks },
+  };
+  if (purpose === "restart") return await restartFacts(context, question, isObserved(snapshot, vm), signal);
+  const facts = await gatherFacts(world, question, signal);
+  return purpose === "migration" ? withControllerVm(world, facts) : facts;
+}
+
+/** Uses the backup of the definition. While the VM's host answers, reads the VM itself, which can still send packets. */
+async function restartFacts(
+  { world, store }: MoveContext,
+  question: MoveQuestion,
+  isUp: boolean,
+  signal: AbortSignal,
+): Promise<MoveFacts> {
+  const { vm, target } = question;
+  const live = isUp ? await gatherFacts(world, question, signal) : undefined;
+  // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
+  if (live !== undefined && !usesCopy(live)) return withoutSourceTraffic(live);
+  const kept = await findDefinitionBackup(store, vm.id);
+  if (kept?.description === undefined) {
+    if (live !== undefined) return live;
+    const message = `${vm.host} does not answer, and the requirements of ${vm.name} were not stored before`;
+    throw new TrunklineError("host.unreachable", message, { hint: `start ${vm.host} again` });
+  }
+  const { description, lostInRestart } = kept;
+  const disks = proveBackedUpDisks({ world, definitions: store.definitions }, kept, target, signal);
+  return withoutOwnCopy(await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal));
+}
+
+/** A restart handles the VM's own copy on the target. A stopped copy under another name stays, because libvirt would refuse the VM. */
+function withoutOwnCopy(facts: MoveFacts): MoveFacts {
+  const { targetHost, vm } = facts;
+  if (!targetHost.known) return facts;
+  const vms = targetHost.value.vms.filter(
+    ({ id, name, power }) => id !== vm.id || (power === "shutoff" && name !== vm.name),
+  );
+  return { ...facts, targetHost: { ...targetHost, value: { ...targetHost.value, vms } } };
+}
+
+const usesCopy = ({ disks }: MoveFacts): boolean =>
+  disks.some(({ layers }) => layers.some(({ found }) => found.kind === "copy"));
+
+const isObserved = ({ hosts }: Snapshot, { isLastSeen, host }: VmObservation): boolean =>
+  !isLastSeen && hosts.some(({ name, reach }) => name === host && reach.kind === "up");
+
+/** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
+function withControllerVm({ ownMachine, inventory }: InformedWorld, facts: MoveFacts): MoveFacts {
+  const { vm, target } = facts;
+  if (!isOwnVm({ ownMachine }, { id: vm.id, macs: vm.nics.map(({ mac }) => mac) })) return facts;
+  const hasPeerUri = inventory.hosts.some(({ name, peerUri }) => name === target && peerUri !== undefined);
+  return { ...facts, driver: "peer-to-peer", controllerVm: { hasPeerUri } };
+}
