@@ -33,9 +33,10 @@ import type { Tasks } from "./tasks/tasks.ts";
 import type { UpdateController } from "./updates/update-controller.ts";
 import type { BulkTasks } from "./vms/bulk-tasks.ts";
 import type { PlacementTracker } from "./vms/placement-tracker.ts";
-import type { VmController } from "./vms/vm-controller.ts";
 import type { PlacementFacts } from "./hosts/placement-facts.ts";
 import type { TrafficLoop } from "./traffic/traffic-loop.ts";
+import type { VmDefinitions } from "./vms/vm-definitions.ts";
+import type { VmInspector } from "./vms/vm-inspector.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -64,7 +65,8 @@ export interface Parts {
   readonly cutOffVms: CutOffVms;
   readonly power: PowerLoop;
   readonly updates: UpdateController;
-  readonly vms: VmController;
+  readonly definitions: VmDefinitions;
+  readonly inspector: VmInspector;
   readonly storage: StorageController;
   readonly enforcer: CpuEnforcer;
   readonly loads: LoadRecord;
@@ -74,8 +76,8 @@ export interface Parts {
 /** Components start in this order, and stop in the reverse order. */
 export function componentsOf(parts: Parts, options: ServiceOptions): readonly Component[] {
   const { eventWriter, intents, collector, cluster, network, questions, rates, tasks, parentTasks, placements } = parts;
-  const { diskQueue, queue, failover, maintenance, batches, bulk, balance, cutOff, power, updates, vms } = parts;
-  const { managed, storage, loads, alarms, enforcer } = parts;
+  const { diskQueue, queue, failover, maintenance, batches, bulk, balance, cutOff, power, updates } = parts;
+  const { managed, storage, loads, alarms, enforcer, definitions, inspector } = parts;
   const { world, store, log, as } = options;
   return [
     { name: "event log", stop: async () => await eventWriter.end() },
@@ -216,11 +218,14 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       start: () => updates.start(),
       stop: async () => await updates.stopSteps(),
     },
-    { name: "backup of VM definitions", startsIn: "service", start: (stopped) => vms.keepDefinitions(stopped) },
+    { name: "backup of VM definitions", startsIn: "service", start: (stopped) => definitions.keepDefinitions(stopped) },
     {
       name: "addresses and start times of guests",
       startsIn: "service",
-      start: (stopped) => vms.watchAddresses(stopped),
+      start: (stopped) => {
+        inspector.watchAddresses(stopped);
+        void placements.watch(stopped);
+      },
     },
     { name: "CPU shares and limits of pools", startsIn: "service", start: (stopped) => enforcer.watch(stopped) },
     { name: "storage watch and automation", startsIn: "service", start: (stopped) => storage.watch(stopped) },

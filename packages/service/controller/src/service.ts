@@ -11,6 +11,7 @@ import { clusterOfHost } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { withKnowledge } from "./knowledge/knowledge.ts";
+import type { VmPlane } from "./plane/vm-plane.ts";
 import { AutomationSwitch } from "./state/automation.ts";
 import { BalanceLoop } from "./balance/balance-loop.ts";
 import { ClusterEventWriter } from "./state/cluster-event-writer.ts";
@@ -67,7 +68,6 @@ import { UpdateController } from "./updates/update-controller.ts";
 import { BulkTasks } from "./vms/bulk-tasks.ts";
 import { PlacementTracker } from "./vms/placement-tracker.ts";
 import { SecondDefinitions } from "./definitions/second-definitions.ts";
-import { VmController } from "./vms/vm-controller.ts";
 import { ManagedAlarms } from "./managers/managed-alarms.ts";
 import { ManagedClusters } from "./managers/managed-clusters.ts";
 import { ManagerRequests } from "./managers/manager-requests.ts";
@@ -89,13 +89,17 @@ import { PlacementFacts } from "./hosts/placement-facts.ts";
 import type { WakeFor } from "./state/wake-for.ts";
 import { EffectWatch } from "./traffic/effect-watch.ts";
 import { TrafficLoop } from "./traffic/traffic-loop.ts";
+import { StartPlanner } from "./vms/start-planner.ts";
+import { VmDefinitions } from "./vms/vm-definitions.ts";
+import { VmInspector } from "./vms/vm-inspector.ts";
+import { VmPower } from "./vms/vm-power.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
   readonly cluster: ClusterView;
   readonly hosts: HostRequests;
   readonly hostPlans: HostPlans;
-  readonly vms: VmController;
+  readonly vms: VmPlane;
   readonly moves: MoveRequests;
   readonly diskMoves: DiskMoveRequests;
   readonly moveEvents: MoveEvents;
@@ -186,6 +190,7 @@ export class Service implements ControlPlane {
     });
     const cluster = new ClusterView({ facts, hosts, managed, clock: world.clock, isReadOnly });
     const wakeFor: WakeFor = async (asleep, vmName) => await this.power.controller.wakeFor(asleep, vmName);
+    const second = new SecondDefinitions(world);
     const known = { world, store, dirtyRate, vlanProofs, rates, policy };
     const context = (): VerdictOptions => ({
       ...known,
@@ -211,7 +216,7 @@ export class Service implements ControlPlane {
       startVerdicts: (purpose: "start" | "restart") =>
         startVerdicts({ ...context(), snapshot: cluster.own() }, purpose),
       storeProblem: () => options.storeProblem?.()?.why,
-      second: new SecondDefinitions(world),
+      second,
       wakeFor,
     };
     const withManaged = { context, snapshot: () => cluster.snapshot() };
@@ -224,12 +229,13 @@ export class Service implements ControlPlane {
       hasSharedStore: options.hasSharedStore === true,
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
-      hasUnreadChange: (vm) => this.vms.hasUnreadChange(vm),
+      hasUnreadChange: (vm) => definitions.hasUnreadChange(vm),
     });
+    const definitions: VmDefinitions = new VmDefinitions({ ...shared, failover });
     const diskQueue = new DiskMoveQueue({
       ...shared,
-      disksChange: async (host, vm, why) => await this.vms.disksChange(host, vm, why),
-      readDefinition: async (host, vm, signal) => await this.vms.readDefinition(host, vm, signal),
+      disksChange: async (host, vm, why) => await definitions.disksChange(host, vm, why),
+      readDefinition: async (host, vm, signal) => await definitions.readDefinition(host, vm, signal),
     });
     const cutOffVms = new CutOffVms(shared);
     const isMigrating = (): boolean => unfinished.admitted().length > 0;
@@ -279,13 +285,18 @@ export class Service implements ControlPlane {
     });
     const placements = new PlacementTracker({ ...shared, ...withManaged });
     this.moves = new MoveRequests({ ...planning, ...withManaged });
-    const vms = new VmController({
+    const isAsleep = (host: HostName): boolean => power.controller.phaseOf(host) === "asleep";
+    const planner = new StartPlanner({ ...shared, failover, isAsleep });
+    const inspector = new VmInspector({ ...shared, failover });
+    const vms = new VmPower({
       ...shared,
       placements,
       failover,
+      planner,
+      definitions,
+      isAsleep,
       moves: this.moves,
       diskMoveOf: (vm) => diskQueue.begunOf(vm)?.request,
-      isAsleep: (host) => power.controller.phaseOf(host) === "asleep",
     });
 
     this.collector = collector;
@@ -342,7 +353,20 @@ export class Service implements ControlPlane {
       power,
       failover: outlivesProcess ? failover : undefined,
     });
-    this.vms = vms;
+    this.vms = {
+      definitions: definitions.definitions.bind(definitions),
+      definition: definitions.definition.bind(definitions),
+      secondDefinitions: second.lasting.bind(second),
+      placements: placements.of.bind(placements),
+      runningSince: placements.runningSince.bind(placements),
+      addresses: inspector.addresses.bind(inspector),
+      lookUpAddress: inspector.lookUpAddress.bind(inspector),
+      details: inspector.details.bind(inspector),
+      openConsole: inspector.openConsole.bind(inspector),
+      planStart: planner.plan.bind(planner),
+      power: vms.power.bind(vms),
+      setAutostart: vms.setAutostart.bind(vms),
+    };
     this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, queue, maxMoves: options.maxMoves });
     this.diskMoves = new DiskMoveRequests({ ...shared, diskQueue });
     this.moveEvents = moveEvents;
@@ -375,7 +399,7 @@ export class Service implements ControlPlane {
     this.storage = new StorageController({
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
-      disksOf: (vm) => this.vms.disksOf(vm),
+      disksOf: (vm) => definitions.disksOf(vm),
       isRestarted: (vm) => intents.restarts.get(vm)?.phase === "running",
       diskMoves: this.diskMoves,
       parentTasks,
@@ -419,7 +443,8 @@ export class Service implements ControlPlane {
       balance,
       cutOff,
       cutOffVms,
-      vms,
+      definitions,
+      inspector,
       storage,
       alarms,
       enforcer,
@@ -433,9 +458,9 @@ export class Service implements ControlPlane {
       diskQueue.withdrawCancelled();
       queue.pump();
     });
-    hostEvents.listen(({ host, event }) => vms.heard(host, event));
+    hostEvents.listen(({ host, event }) => definitions.heard(host, event));
     hostEvents.listen(({ host, event }) => failover.onHostEvent(host, event));
-    vms.imagesChanged.listen(({ id, host }) => failover.disks.outdate(host, id));
+    definitions.imagesChanged.listen(({ id, host }) => failover.disks.outdate(host, id));
     failover.audits.worsened.listen(() => alarms.checkNow());
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
@@ -482,7 +507,7 @@ export class Service implements ControlPlane {
         diskQueue.heard(event.host);
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
-        this.vms.hostCameBack();
+        this.#parts.definitions.hostCameBack();
         maintenance.hostCameBack();
         if (this.cluster.isOpen) void hosts.leaveOutDuplicates(questions.signal).catch(() => undefined);
       }

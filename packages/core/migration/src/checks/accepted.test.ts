@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { rulesWith } from "@trunkline/model";
+import type { CheckResult, CheckRule } from "@trunkline/model";
 import { expect, it } from "vitest";
-import type { CheckResult } from "@trunkline/model";
 import { acceptBlocks } from "./accepted.ts";
 
 const result = (rule: CheckRule, severity: CheckResult["severity"]): CheckResult => ({

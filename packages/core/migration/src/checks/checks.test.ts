@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CheckResult, CheckRule, Severity } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
 import { checkTables } from "@trunkline/model";
-import type { CheckResult, Severity } from "@trunkline/model";
 import type { CheckCase } from "./cases/check-case.fixture.ts";
 import { computeCases } from "./cases/compute.fixture.ts";
 import { distanceCases } from "./cases/distance.fixture.ts";
@@ -40,7 +40,7 @@ const cases: readonly CheckCase[] = [
 ];
 
 const order: readonly Severity[] = ["block", "warn", "unknown", "pass"];
-const worstOf = (results: readonly CheckResult[], rule: CheckRule): Severity | "silent" =>
+const worstOf = (results: readonly CheckResult[], rule: string): Severity | "silent" =>
   order.find((severity) => results.some((result) => result.rule === rule && result.severity === severity)) ?? "silent";
 
 describe("checks", () => {

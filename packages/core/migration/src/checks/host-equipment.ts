@@ -3,7 +3,15 @@
  * of the migration.
  */
 import { commandLine } from "@trunkline/model";
-import type { CheckResult, HostEquipment, HostSecret, VmNeeds, VmReferenceKind, VmSecret } from "@trunkline/model";
+import type {
+  CheckResult,
+  CheckRule,
+  HostEquipment,
+  HostSecret,
+  VmNeeds,
+  VmReferenceKind,
+  VmSecret,
+} from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { sameFilters } from "./network/network-filters.ts";
 

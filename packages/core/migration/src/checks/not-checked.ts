@@ -1,6 +1,6 @@
 /** Reports the references of the VM's definition that no check has covered. */
 import { grouped } from "@trunkline/model";
-import type { CheckResult, VmReferenceKind } from "@trunkline/model";
+import type { CheckResult, CheckRule, VmReferenceKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
 /** The rules for each kind of reference. A reference is covered only if one of its rules has reported something. */

@@ -3,7 +3,7 @@
  * source. version-checks.ts compares the rows with both hosts.
  */
 import { isOlder } from "@trunkline/model";
-import type { Version, VmSnapshot } from "@trunkline/model";
+import type { CheckRule, Version, VmSnapshot } from "@trunkline/model";
 import type { ImageMount, MoveFacts } from "./facts.ts";
 
 export interface VersionRule {

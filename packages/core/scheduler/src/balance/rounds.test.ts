@@ -1,4 +1,4 @@
-import type { CheckResult, VmObservation } from "@trunkline/model";
+import type { CheckResult, CheckRule, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { KnownVerdicts } from "../evacuation/known-verdicts.ts";
 import type { PlacementQuestion } from "../placement/place-vms.ts";

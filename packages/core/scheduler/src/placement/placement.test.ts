@@ -1,9 +1,9 @@
 import fc from "fast-check";
+import type { CheckResult, CheckRule, Snapshot, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { hostName } from "@trunkline/model";
-import type { CheckResult, Snapshot, VmObservation } from "@trunkline/model";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { clusterOf } from "../balance/cluster.ts";
 import { balanceSearch } from "../balance/plan.ts";

@@ -316,7 +316,7 @@ export class HostFailures {
       against: this.#against(host, failure.vms.filter((vm) => this.#mayRun(vm)).length),
       refusal: this.#given.get(host) ?? null,
       waiting: restarts.waitingOf(host),
-      oldCopies: restarts.oldCopiesOn(host).length,
+      oldCopies: restarts.oldCopies.on(host).length,
     };
   }
 
@@ -377,7 +377,7 @@ export class HostFailures {
   async #carryOut({ host }: HostFailure, action: FailureAction, signal: AbortSignal): Promise<void> {
     const { log, restarts } = this.#options;
     if (action.kind === "clear") {
-      await restarts.clear(host, signal);
+      await restarts.oldCopies.clear(host, signal);
       return;
     }
     try {

@@ -4,18 +4,15 @@
  * Invariants:
  * - The record contains the target before the target receives a command.
  * - Right before a start, the failed host and its power control are queried again.
- * - An old copy is removed only while another host has the VM with the same disks. An active copy is ended only while
- *   the VM runs there, and only after a start by Trunkline or a broken migration.
  * - A VM starts only on hosts that provably have its own disks.
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
 import { commandLine, isNamed, messageOf, remembered, TrunklineError } from "@trunkline/model";
-import type { DomainState, HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
+import type { HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf, shouldRun } from "./last-seen.ts";
+import { OldCopies } from "./old-copies.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
-import { disksOnlyOn } from "../definitions/second-definitions.ts";
-import { undefineCopy } from "../definitions/start-from-backup.ts";
 import { DiskPlaces } from "./disk-places.ts";
 import { duplicateRisk } from "./host-starters.ts";
 import { whyWaitAfterShutdown } from "./shutdown-wait.ts";
@@ -26,10 +23,12 @@ import { sharedLimits } from "@trunkline/ports";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
 import { homeOf, homeTurns, unreadHostOf } from "./home-starts.ts";
 import type { HomeTurn } from "./home-starts.ts";
+import { isKnown, isMoving, isRunning, runningOn, stateOn } from "./vm-whereabouts.ts";
 
 export const nothingKnown = "the controller has no data about the VM";
 
 export class VmRestarts {
+  readonly oldCopies: OldCopies;
   readonly #options: VmRestartsOptions;
   readonly #starts = new Map<VmId, RestartStatus["outcome"]>();
   /** First and last time at which the target reported the VM as starting up. */
@@ -44,6 +43,7 @@ export class VmRestarts {
 
   constructor(options: VmRestartsOptions) {
     this.#options = options;
+    this.oldCopies = new OldCopies(options);
     this.#disks = new DiskPlaces(options);
   }
 
@@ -120,16 +120,14 @@ export class VmRestarts {
     const { failures } = this.#options.intents;
     return this.#all().filter(
       ({ phase, from, oldCopies }) =>
-        phase !== "running" || failures.get(from) !== undefined || oldCopies.some((host) => this.#isKnown(host)),
+        phase !== "running" ||
+        failures.get(from) !== undefined ||
+        oldCopies.some((host) => isKnown(this.#options, host)),
     );
   }
 
   waitingOf(host: HostName): number {
     return this.#all().filter((restart) => restart.from === host && isWaiting(restart)).length;
-  }
-
-  oldCopiesOn(host: HostName): readonly VmRestart[] {
-    return this.#all().filter(({ phase, oldCopies }) => phase === "running" && oldCopies.includes(host));
   }
 
   async retry(wanted: readonly string[], despiteAutostart: boolean): Promise<void> {
@@ -149,7 +147,7 @@ export class VmRestarts {
     const { intents, seen } = this.#options;
     const { vm, name, phase, target } = this.#find(wanted);
     if (phase === "running") throw new TrunklineError("vm.running", `${name} was already restarted on ${target}`);
-    if (phase === "starting" && target !== null && this.#isKnown(target))
+    if (phase === "starting" && target !== null && isKnown(this.#options, target))
       throw new TrunklineError("vm.busy", `${name} is starting on ${target}`);
     for (const failure of intents.failures.all())
       if (failure.vms.includes(vm))
@@ -167,7 +165,7 @@ export class VmRestarts {
     if (open.length > 0) {
       const { config, seen, isBootVerified, isOff, isOffByOrder } = this.#options;
       const isExpected = (host: HostName): boolean =>
-        !isBootVerified(host) && !isOff(host) && !isOffByOrder(host) && this.#isKnown(host);
+        !isBootVerified(host) && !isOff(host) && !isOffByOrder(host) && isKnown(this.#options, host);
       const turn = homeTurns(
         open,
         seen.all().filter((vm) => shouldRun(vm) && isExpected(vm.host)),
@@ -196,19 +194,7 @@ export class VmRestarts {
       if (phase === "running" && oldCopies.length === 0 && intents.failures.get(from) === undefined)
         await intents.restarts.remove(vm);
     for (const { name, reach } of snapshot().hosts)
-      if (reach.kind === "up" && this.oldCopiesOn(name).length > 0) await this.clear(name, signal);
-  }
-
-  async clear(host: HostName, signal: AbortSignal): Promise<void> {
-    for (const restart of this.oldCopiesOn(host))
-      try {
-        await this.#clearOne(host, restart, signal);
-      } catch (error) {
-        if (signal.aborted) throw error;
-        this.#options.log.warn(`could not remove the old copy of ${restart.name} on ${host}: ${messageOf(error)}`, {
-          host,
-        });
-      }
+      if (reach.kind === "up" && this.oldCopies.on(name).length > 0) await this.oldCopies.clear(name, signal);
   }
 
   #find(wanted: string): VmRestart {
@@ -227,112 +213,6 @@ export class VmRestarts {
 
   #all(): readonly VmRestart[] {
     return this.#options.intents.restarts.all();
-  }
-
-  async #clearOne(host: HostName, restart: VmRestart, signal: AbortSignal): Promise<void> {
-    const { world, log, seen } = this.#options;
-    const { vm, name } = restart;
-    const runsOn = this.#runningOn(vm, host);
-    const hypervisor = world.hypervisor(host);
-    const old = await this.#stateOn(host, vm, signal);
-    if (runsOn === null && isRunning(old)) {
-      if (await this.#isBack(host, restart, signal)) await this.#forgetCopy(host, restart);
-      return;
-    }
-    const place = runsOn ?? (old.kind === "absent" || isStopped(old) ? this.#stoppedOn(restart, host) : null);
-    if (place === null) return;
-    if (old.kind === "unreachable" || (old.kind === "present" && old.job === "migration-in") || this.#isMoving(vm))
-      return;
-    const own = await this.#stateOn(place, vm, signal);
-    if (runsOn === null && own.kind === "absent") {
-      // The VM was probably deleted. This definition may be its last one, so a person decides about it.
-      if (old.kind === "present") {
-        await hypervisor.setAutostart(vm, false, signal);
-        log.warn(`${host} keeps the old definition of ${name}, because ${place} no longer has the VM`, { host, vm });
-      }
-      await this.#forgetCopy(host, restart);
-      return;
-    }
-    // A paused or sleeping VM does not prove that it works, so it justifies only the removal of a stopped copy.
-    const isPausedThere = own.kind === "present" && own.power === "paused" && (old.kind === "absent" || isStopped(old));
-    if (runsOn === null ? !isStopped(own) : !isRunning(own) && !isPausedThere) return;
-    const isTransient = this.#options
-      .snapshot()
-      .vms.some((copy) => copy.id === vm && copy.host === place && !copy.persistent);
-    // After a migration without --persistent, the stopped copy is the VM's only stored definition.
-    if (isTransient && isStopped(old)) {
-      await this.#forgetCopy(host, restart);
-      return;
-    }
-    const others = old.kind === "present" ? await disksOnlyOn(world, { vm, place, host }, signal) : [];
-    if (others.length > 0) {
-      await this.#keepCopy(host, { place, vm, name, others, isStopped: isStopped(old) }, signal);
-      if (isStopped(old)) await this.#forgetCopy(host, restart);
-      return;
-    }
-    if (old.kind === "present" && old.power !== "shutoff" && !isLeftByMove(old) && restart.wasFoundRunning === true) {
-      // Nothing proves which copy is the wanted one. The audit reports both.
-      await this.#forgetCopy(host, restart);
-      return;
-    }
-    if (old.kind === "present" && old.power !== "shutoff") {
-      log.warn(`${name} runs on ${host} and on ${place}; ending the old copy on ${host}`, { host, vm });
-      // The record comes first, so that no crash of the controller hides that the VM ran twice.
-      if (!isLeftByMove(old)) await seen.change(vm, { endedCopy: { host, at: world.clock.timestamp() } });
-      await hypervisor.destroy(vm, signal);
-    }
-    if (old.kind === "present")
-      try {
-        const listed = await hypervisor.snapshots?.(vm, signal);
-        const restored = listed?.length === 0 ? [] : await world.hypervisor(place).snapshots?.(vm, signal);
-        await undefineCopy(hypervisor, vm, restored, signal);
-      } catch (error) {
-        // A definition with saved memory, checkpoints or snapshots that the new host lacks stays. Disables autostart instead.
-        await hypervisor.setAutostart(vm, false, signal);
-        log.warn(
-          `could not remove the old definition of ${name} on ${host}; the VM is on ${place}: ${messageOf(error)}`,
-          { host, vm },
-        );
-      }
-    await this.#forgetCopy(host, restart);
-  }
-
-  /** Returns the last host of a restarted VM that is active nowhere. Null if that host has failed, too. */
-  #stoppedOn({ vm, target, oldCopies }: VmRestart, besides: HostName): HostName | null {
-    const { seen, snapshot, intents } = this.#options;
-    if (snapshot().vms.some(({ id, power }) => id === vm && power !== "shutoff")) return null;
-    const place = [seen.get(vm)?.host ?? null, target].find(
-      (host) => host !== null && host !== besides && !oldCopies.includes(host),
-    );
-    return place === undefined || place === null || intents.failures.get(place) !== undefined ? null : place;
-  }
-
-  /** Keeps a copy whose disks may differ from the VM's, because only its definition may reference them. */
-  async #keepCopy(
-    host: HostName,
-    { place, vm, name, others, isStopped }: OtherCopy,
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.#options.world
-      .hypervisor(host)
-      .setAutostart(vm, false, signal)
-      .catch(() => undefined);
-    const what = isStopped ? "keeps the old definition" : "still runs the old copy";
-    const why = `${others.join(", ")} may differ from the disks of ${name} on ${place}`;
-    this.#options.log.warn(`${host} ${what} of ${name}: ${why}`, { host, vm });
-  }
-
-  async #forgetCopy(host: HostName, restart: VmRestart): Promise<void> {
-    const oldCopies = restart.oldCopies.filter((other) => other !== host);
-    await this.#options.intents.restarts.put({ ...restart, oldCopies });
-  }
-
-  /** True if a later migration has brought the VM back to this host. */
-  async #isBack(host: HostName, { vm, target }: VmRestart, signal: AbortSignal): Promise<boolean> {
-    if (target === null || target === host || this.#isMoving(vm)) return false;
-    if (this.#options.seen.get(vm)?.host !== host) return false;
-    const there = await this.#stateOn(target, vm, signal);
-    return there.kind === "absent" || (there.kind === "present" && there.power === "shutoff");
   }
 
   async #step(restart: VmRestart, choices: Choices, needs: readonly VmRestart[], signal: AbortSignal): Promise<void> {
@@ -383,25 +263,31 @@ export class VmRestarts {
     // The result must be read before the target is queried, because the start may end during the query.
     const outcome = this.#starts.get(vm) ?? "unknown";
     const [home, there, elsewhere] = await Promise.all([
-      isOff(from) ? undefined : this.#stateOn(from, vm, signal),
-      phase === "starting" && target !== null ? this.#stateOn(target, vm, signal) : undefined,
-      last === null ? undefined : this.#stateOn(last, vm, signal),
+      isOff(from) ? undefined : stateOn(this.#options, from, vm, signal),
+      phase === "starting" && target !== null ? stateOn(this.#options, target, vm, signal) : undefined,
+      last === null ? undefined : stateOn(this.#options, last, vm, signal),
     ]);
     const isHome = home !== undefined && home.kind !== "unreachable";
     if (!isHome) this.#homeSinceMs.delete(vm);
     const known = this.#options.seen.get(vm);
-    const seenOn = isRunning(elsewhere) ? last : this.#runningOn(vm, undefined);
+    const seenOn = isRunning(elsewhere) ? last : runningOn(this.#options, vm, undefined);
     const isStarting = there?.kind === "present" && there.job !== "migration-in" && isStartingUp(there);
     return {
       at: world.clock.timestamp(),
       automation: config.automation,
-      home: isOff(from) ? "off" : isHome && !isRunning(home) ? "answers" : this.#isKnown(from) ? "unknown" : "removed",
+      home: isOff(from)
+        ? "off"
+        : isHome && !isRunning(home)
+          ? "answers"
+          : isKnown(this.#options, from)
+            ? "unknown"
+            : "removed",
       runsOn: isRunning(there) ? target : isRunning(home) ? from : seenOn,
       startsOn: this.#startsOn(vm, phase === "starting" ? target : null),
       startingForMs: this.#startingForMs(vm, isStarting),
       mayRunOn: elsewhere?.kind === "unreachable" ? last : isHome ? this.#unreadHost(restart) : null,
       leftOn: this.#leftOn(vm),
-      isMoving: this.#isMoving(vm),
+      isMoving: isMoving(this.#options, vm),
       awaitsHome: known !== undefined && isOff(from) ? this.#whyAwaitsHome(restart, known) : null,
       obstacle: phase === "starting" ? null : ((await this.#whyHeld(restart)) ?? this.#whyNowhere(restart)),
       onTarget:
@@ -536,20 +422,6 @@ export class VmRestarts {
     return { host: null, why: isKnown ? "searching for a host that can start the VM" : nothingKnown };
   }
 
-  /** Returns the host that runs the VM. Ignores copies that are starting up, or were paused by a migration. */
-  #runningOn(vm: VmId, besides: HostName | undefined): HostName | null {
-    const { snapshot } = this.#options;
-    const copy = snapshot().vms.find(
-      ({ id, host, power, reason, isLastSeen }) =>
-        id === vm &&
-        host !== besides &&
-        !isLastSeen &&
-        (power === "running" ||
-          (power === "paused" && !isLeftByMove({ power, reason }) && !isStartingUp({ power, reason }))),
-    );
-    return copy?.host ?? null;
-  }
-
   #startsOn(vm: VmId, besides: HostName | null): HostName | null {
     const { vms } = this.#options.snapshot();
     return (
@@ -559,13 +431,9 @@ export class VmRestarts {
 
   /** Returns hosts with paused copies from broken migrations. During a migration, such a copy is normal. */
   #leftOn(vm: VmId): readonly HostName[] {
-    if (this.#isMoving(vm)) return [];
+    if (isMoving(this.#options, vm)) return [];
     const copies = this.#options.snapshot().vms.filter(({ id, isLastSeen }) => id === vm && !isLastSeen);
     return copies.filter(isLeftByMove).map(({ host }) => host);
-  }
-
-  #isMoving(vm: VmId): boolean {
-    return this.#options.moves.unfinished.admitted().some((request) => request.vm === vm);
   }
 
   #lastSeenOn({ vm, from }: VmRestart): HostName | null {
@@ -573,18 +441,6 @@ export class VmRestarts {
     const host = seen.get(vm)?.host;
     if (host === undefined || host === from || isOff(host)) return null;
     return snapshot().hosts.some(({ name }) => name === host) ? host : null;
-  }
-
-  #isKnown(host: HostName): boolean {
-    return this.#options.world.inventory.hosts.some(({ name }) => name === host);
-  }
-
-  async #stateOn(host: HostName, vm: VmId, signal: AbortSignal): Promise<DomainState> {
-    const { world } = this.#options;
-    if (!this.#isKnown(host)) return { kind: "unreachable", why: `${host} is not in the inventory` };
-    return await world
-      .hypervisor(host)
-      .domainState(vm, AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]));
   }
 
   async #put(restart: VmRestart): Promise<void> {
@@ -608,14 +464,3 @@ interface Choices {
   readonly place: RestartPlace;
   readonly turn: HomeTurn;
 }
-
-interface OtherCopy {
-  readonly place: HostName;
-  readonly vm: VmId;
-  readonly name: string;
-  readonly others: readonly string[];
-  readonly isStopped: boolean;
-}
-
-const isStopped = (state: DomainState): boolean => state.kind === "present" && state.power === "shutoff";
-const isRunning = (state: DomainState | undefined): boolean => state?.kind === "present" && state.power === "running";

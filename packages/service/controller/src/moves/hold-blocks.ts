@@ -2,7 +2,7 @@
 import { heldBlocks, rulesInDoubt } from "@trunkline/migration";
 import type { EarlierChecks, MoveFacts, Purpose } from "@trunkline/migration";
 import { propertiesOf } from "@trunkline/model";
-import type { CheckResult, HostName, MoveRequest, VmId } from "@trunkline/model";
+import type { CheckResult, MoveRequest, VmId } from "@trunkline/model";
 import type { Journal } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 

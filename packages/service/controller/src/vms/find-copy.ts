@@ -1,0 +1,23 @@
+import { TrunklineError } from "@trunkline/model";
+import type { Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { managedError } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
+
+export function refuseManagedVm(world: World, vm: VmId, what: string): void {
+  for (const cluster of world.managedClusters?.() ?? []) {
+    const found = cluster.reading?.vms.find(({ id }) => id === vm);
+    if (found !== undefined) throw managedError(cluster, found.name, what);
+  }
+}
+
+/** Returns the active copy of a VM. If all copies are shut off, returns one of them or throws. */
+export function activeCopy({ vms }: Snapshot, vm: VmId, otherwise: "stopped" | "refused"): VmObservation {
+  const copies = vms.filter(({ id }) => id === vm);
+  const fresh = copies.toSorted((one, other) => Number(one.isLastSeen) - Number(other.isLastSeen));
+  const active = fresh.find(({ power }) => power !== "shutoff");
+  const [first] = fresh;
+  if (active !== undefined) return active;
+  if (first === undefined) throw new TrunklineError("vm.unknown", `no host has a VM ${vm}`);
+  if (otherwise === "stopped") return first;
+  throw new TrunklineError("vm.not-running", `${first.name} is not running`);
+}

@@ -1,0 +1,288 @@
+/**
+ * Starts and stops VMs.
+ *
+ * Invariants:
+ * - A VM starts only if no host runs it and no silent host may run it.
+ * - No start or resume gives a disk a second writer.
+ * - If a definition moves to another host, it is removed from the old host before the VM starts.
+ * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
+ */
+import { TrunklineError, commandLine } from "@trunkline/model";
+import { otherRunningCopy } from "@trunkline/scheduler";
+import type {
+  DiskMoveRequest,
+  HostName,
+  BackedUpVm,
+  PowerReason,
+  Snapshot,
+  StartPlan,
+  VmId,
+  VmObservation,
+  VmPowerResult,
+} from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import type { Store, World, ServiceLog, Hypervisor } from "@trunkline/ports";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { Failover } from "../failover/failover.ts";
+import { defaultMoveOptions } from "../moves/planned-verdict.ts";
+import type { MovePlane } from "../plane/control-plane.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
+import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
+import type { PlacementTracker } from "./placement-tracker.ts";
+import type { VmPowerRequest } from "../plane/vm-plane.ts";
+import { NewerImageSearch } from "../definitions/newer-images.ts";
+import type { WakeFor } from "../state/wake-for.ts";
+import { needsMigration, refusalOf } from "./start-planner.ts";
+import type { StartPlanner } from "./start-planner.ts";
+import type { VmDefinitions } from "./vm-definitions.ts";
+import { activeCopy, refuseManagedVm } from "./find-copy.ts";
+
+const limits = {
+  movePollMs: 200,
+} as const;
+
+export interface VmPowerOptions {
+  readonly world: World;
+  readonly store: Pick<Store, "definitions" | "journal" | "disks">;
+  readonly log: ServiceLog;
+  readonly cluster: ClusterView;
+  readonly snapshot: () => Snapshot;
+  /** Updates the snapshot for these hosts. Hosts that do not answer remain unchanged. */
+  readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
+  readonly unfinished: UnfinishedMoves;
+  readonly isAsleep: (host: HostName) => boolean;
+  readonly failover: Pick<Failover, "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop">;
+  readonly wakeFor: WakeFor;
+  readonly planner: StartPlanner;
+  readonly definitions: Pick<VmDefinitions, "readDefinition">;
+  readonly moves: Pick<MovePlane, "request" | "find">;
+  readonly placements: PlacementTracker;
+  readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
+}
+
+export class VmPower {
+  readonly #options: VmPowerOptions;
+  readonly #busy = new Set<VmId>();
+
+  constructor(options: VmPowerOptions) {
+    this.#options = options;
+  }
+
+  async power(vm: VmId, request: VmPowerRequest, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
+    await this.#options.cluster.observe(signal);
+    refuseManagedVm(this.#options.world, vm, "its power");
+    this.#options.log.info(`${actor} requests ${request.action} of VM ${vm}`, { vm });
+    return await this.#alone(vm, async () => {
+      const { placements } = this.#options;
+      if (request.action === "start") {
+        const result = await this.#start(vm, request.host, actor, signal);
+        placements.started(result, actor);
+        return result;
+      }
+      if (request.action === "resume") return await this.#resume(vm, signal);
+      const result = await this.#stop(vm, { ...request, action: request.action }, signal);
+      if (request.action === "reboot" || request.action === "reset") placements.restarted(vm);
+      return result;
+    });
+  }
+
+  async setAutostart(vm: VmId, isOn: boolean, actor: string, signal: AbortSignal): Promise<void> {
+    await this.#options.cluster.observe(signal);
+    refuseManagedVm(this.#options.world, vm, "its autostart");
+    this.#options.log.info(`${actor} turns autostart of VM ${vm} ${isOn ? "on" : "off"}`, { vm });
+    await this.#alone(vm, async () => {
+      const copy = activeCopy(this.#options.snapshot(), vm, "stopped");
+      if (!copy.persistent)
+        throw new TrunklineError("vm.transient", `${copy.name} has no stored definition, so no host can start it`);
+      await this.#options.failover.autostarts.set(copy, isOn, signal);
+      // libvirt sends no event for this change, and a failover decides by the saved definition.
+      await this.#options.definitions.readDefinition(copy.host, vm, signal);
+    });
+  }
+
+  /** Checks the disks once more, because another start may have taken one since the plan. */
+  async #asOnlyWriter(
+    { id, host }: Pick<VmObservation, "id" | "host">,
+    act: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, failover } = this.#options;
+    const description = await world.hypervisor(host).describeVm(id, signal);
+    if (description === undefined) throw new TrunklineError("vm.unknown", `${host} no longer has the VM ${id}`);
+    await failover.guard.allow(await failover.guard.writerOn(host, description, signal), act, signal);
+  }
+
+  async #start(vm: VmId, host: HostName | undefined, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
+    const { world, snapshot, refreshHosts, failover } = this.#options;
+    // Read the VM's hosts again, because another tool may have started the VM.
+    await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
+    const plan = await this.#options.planner.plan(vm, host, signal, this.#options.wakeFor);
+    const onFailedHost = snapshot().vms.find(
+      ({ id, host: home, isLastSeen }) => id === vm && home === plan.definitionFrom && isLastSeen,
+    );
+    if (onFailedHost !== undefined && !(await failover.isOffNow(onFailedHost.host, signal)))
+      throw refusalOf({ kind: "doubt", name: plan.name, hosts: [onFailedHost.host] }, vm);
+    const stranded = onFailedHost ?? (await this.#options.planner.missingCopy(vm));
+    const kept = await this.#backupElsewhere(plan, stranded !== undefined, signal);
+    if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
+    else if (plan.definitionFrom !== null) await this.#moveDefinition(plan, plan.definitionFrom, actor, signal);
+    const start = async (): Promise<void> => await world.hypervisor(plan.host).start(vm, signal);
+    await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
+    if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
+    const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
+    const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why, ...warned } as const;
+    return await this.#after(done, stranded === undefined ? (plan.definitionFrom ?? plan.host) : plan.host);
+  }
+
+  async #moveDefinition(
+    { vm, name, host }: StartPlan,
+    from: HostName,
+    actor: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, moves } = this.#options;
+    const source = world.hypervisor(from);
+    const [stored, described] = await Promise.all([source.storedDefinition(vm, signal), source.describeVm(vm, signal)]);
+    await storeReplaced(this.#options, { vm, name }, host, signal);
+    if (described === undefined || !needsMigration(described)) {
+      await moveDefinitionWithFiles(world, [from, host], { id: vm, name }, signal);
+      if (stored?.isAutostarted === true) await world.hypervisor(host).setAutostart(vm, true, signal);
+      return;
+    }
+    let move = await moves.request({ ...defaultMoveOptions, vm, target: host, allowOffline: true }, actor, signal);
+    while (move.report === null) {
+      await world.clock.sleep(limits.movePollMs, signal);
+      move = await moves.find(move.request.id);
+    }
+    if (move.report.outcome !== "completed")
+      throw new TrunklineError(
+        "vm.no-place",
+        `${name} was not moved to ${host}: ${move.report.failure?.message ?? move.report.outcome}`,
+      );
+  }
+
+  /**
+   * Returns the stored definition if it is newer than the one that the start would use, or if that one is on a failed host.
+   * @throws vm.no-place if the host may lack the VM's disks.
+   */
+  async #backupElsewhere(
+    { vm, name, host, definitionFrom }: StartPlan,
+    isStranded: boolean,
+    signal: AbortSignal,
+  ): Promise<BackedUpVm | undefined> {
+    const { store, world, snapshot } = this.#options;
+    const kept = await findDefinitionBackup(store, vm);
+    if (kept === undefined || (!isStranded && kept.host === (definitionFrom ?? host))) return undefined;
+    const why =
+      kept.lacks[0] ??
+      (await whyNotElsewhere(store, kept, kept.host)) ??
+      (await whyNotOnTarget(this.#options, kept, host, signal)) ??
+      (kept.description &&
+        (await new NewerImageSearch(world).whyOutdated(
+          { host, definition: kept.description, kept, snapshot: snapshot() },
+          signal,
+        ))) ??
+      null;
+    if (why === null) return kept;
+    throw new TrunklineError(
+      "vm.no-place",
+      `${name} cannot start on ${host}, because the newest definition is from ${kept.host}: ${why}`,
+    );
+  }
+
+  /** A suspended copy continues only if the VM cannot have run elsewhere since then. */
+  async #resume(vm: VmId, signal: AbortSignal): Promise<VmPowerResult> {
+    const { world, snapshot, refreshHosts, isAsleep } = this.#options;
+    await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
+    const copy = activeCopy(this.#options.snapshot(), vm, "refused");
+    const seen = snapshot();
+    const asleep = new Set(seen.hosts.map(({ name }) => name).filter(isAsleep));
+    const other = otherRunningCopy({ snapshot: seen, asleep }, copy);
+    if (other !== undefined) throw refusalOf(other, vm);
+    const hypervisor = world.hypervisor(copy.host);
+    const state = await hypervisor.domainState(vm, signal);
+    if (state.kind === "unreachable") throw new TrunklineError("host.unreachable", state.why);
+    if (state.kind === "present" && state.power === "running") throw refusalOf({ kind: "runs", ...copy }, vm);
+    if (state.kind === "present" && pausedByMigration.has(state.reason))
+      throw new TrunklineError(
+        "vm.busy",
+        `${copy.name} was paused by a migration, so it may have run on another host since then`,
+      );
+    await this.#asOnlyWriter(copy, async () => await hypervisor.resume(vm, signal), signal);
+    return await this.#after({ vm, name: copy.name, host: copy.host, action: "resume" }, copy.host);
+  }
+
+  async #stop(
+    vm: VmId,
+    {
+      action,
+      mayVanish = false,
+    }: VmPowerRequest & { readonly action: Exclude<VmPowerRequest["action"], "start" | "resume"> },
+    signal: AbortSignal,
+  ): Promise<VmPowerResult> {
+    const { name, host, persistent } = activeCopy(this.#options.snapshot(), vm, "refused");
+    const stops = action === "shutdown" || action === "power-off";
+    if (!persistent && !mayVanish && stops)
+      throw new TrunklineError(
+        "vm.transient",
+        `${name} has no stored definition, so it would be deleted when it stops`,
+      );
+    const hypervisor = this.#options.world.hypervisor(host);
+    const { failover } = this.#options;
+    if (action === "shutdown") await failover.requestStop(vm, async () => await hypervisor.shutDown(vm, signal));
+    else if (action === "reboot") await hypervisor.reboot(vm, signal);
+    else if (action === "reset") await resetOn(hypervisor, vm, signal);
+    else if (action === "suspend") await suspendOn(hypervisor, vm, signal);
+    else await failover.requestStop(vm, async () => await hypervisor.powerOff(vm, signal));
+    return await this.#after({ vm, name, host, action }, host);
+  }
+
+  async #after(done: Omit<VmPowerResult, "power">, before: HostName): Promise<VmPowerResult> {
+    const { world, refreshHosts } = this.#options;
+    const state = await world
+      .hypervisor(done.host)
+      .domainState(done.vm, world.clock.deadline(sharedLimits.hostAnswerMs));
+    await refreshHosts([...new Set([done.host, before])]);
+    return { ...done, power: state.kind === "present" ? state.power : state.kind === "absent" ? "shutoff" : "other" };
+  }
+
+  async #alone<T>(vm: VmId, work: () => Promise<T>): Promise<T> {
+    const move = this.#options.unfinished.all().find((request) => request.vm === vm);
+    if (move !== undefined) throw new TrunklineError("vm.busy", `${move.vmName} is being migrated to ${move.target}`);
+    const disk = this.#options.diskMoveOf(vm);
+    if (disk !== undefined)
+      throw new TrunklineError("vm.busy", `${disk.disk} of ${disk.vmName} is being moved to ${disk.to}`, {
+        hint: `Wait until this ends, or cancel it with: ${commandLine`trunkline migration cancel ${disk.id}`}`,
+      });
+    if (this.#busy.has(vm)) throw new TrunklineError("vm.busy", `the VM ${vm} is being started or stopped`);
+    this.#busy.add(vm);
+    try {
+      return await work();
+    } finally {
+      this.#busy.delete(vm);
+    }
+  }
+}
+
+async function resetOn(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal): Promise<void> {
+  if (hypervisor.reset === undefined)
+    throw new TrunklineError("host.failed", `${hypervisor.host} does not support resetting a VM`, {
+      hint: "Power the VM off and start it again.",
+    });
+  await hypervisor.reset(vm, signal);
+}
+
+async function suspendOn(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal): Promise<void> {
+  if (hypervisor.suspend === undefined)
+    throw new TrunklineError("host.failed", `${hypervisor.host} does not support suspending a VM`);
+  await hypervisor.suspend(vm, signal);
+}
+
+const pausedByMigration: ReadonlySet<PowerReason> = new Set([
+  "migration",
+  "starting-up",
+  "postcopy",
+  "postcopy-failed",
+]);
