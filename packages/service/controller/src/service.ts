@@ -191,59 +191,73 @@ export class Service implements ControlPlane {
     const cluster = new ClusterView({ facts, hosts, managed, clock: world.clock, isReadOnly });
     const wakeFor: WakeFor = async (asleep, vmName) => await this.power.controller.wakeFor(asleep, vmName);
     const second = new SecondDefinitions(world);
-    const known = { world, store, dirtyRate, vlanProofs, rates, policy };
-    const context = (): VerdictOptions => ({
-      ...known,
-      snapshot: cluster.snapshot(),
+    const allHosts = (): Snapshot => cluster.snapshot();
+    // Most components need libvirt or a shell, so they do not see the clusters of managers.
+    const ownHosts = (): Snapshot => cluster.own();
+    const context = (): MoveContext => ({
+      world,
+      store,
+      dirtyRate,
+      vlanProofs,
+      rates,
+      policy,
+      snapshot: allHosts(),
       alongside: unfinished.admitted(),
     });
-    // Most components need libvirt or a shell, so they do not see the clusters of managers.
-    const shared = {
-      ...known,
-      log,
-      stopSignal,
-      intents,
-      cluster,
-      unfinished,
-      batches,
-      moveEvents,
-      taskLog,
-      context: () => ({ ...context(), snapshot: cluster.own() }),
-      outlivesProcess,
-      snapshot: () => cluster.own(),
-      refreshHosts: async (some: readonly HostName[]) =>
-        void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)])),
-      startVerdicts: (purpose: "start" | "restart") =>
-        startVerdicts({ ...context(), snapshot: cluster.own() }, purpose),
-      storeProblem: () => options.storeProblem?.()?.why,
-      second,
-      wakeFor,
-    };
-    const withManaged = { context, snapshot: () => cluster.snapshot() };
+    const verdictsFor = (purpose: "start" | "restart"): Verdicts =>
+      startVerdicts({ ...context(), snapshot: ownHosts() }, purpose);
+    const refreshHosts = async (some: readonly HostName[]): Promise<void> =>
+      void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)]));
+    const storeProblem = (): string | undefined => options.storeProblem?.()?.why;
 
     const failover = new Failover({
-      ...shared,
+      world,
+      store,
+      log,
+      intents,
+      moveEvents,
+      taskLog,
+      outlivesProcess,
+      snapshot: ownHosts,
+      refreshHosts,
+      startVerdicts: verdictsFor,
+      storeProblem,
+      second,
+      wakeFor,
       moves: { unfinished },
       config: options.failover ?? restartsNothing,
-
       hasSharedStore: options.hasSharedStore === true,
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
       hasUnreadChange: (vm) => definitions.hasUnreadChange(vm),
     });
-    const definitions: VmDefinitions = new VmDefinitions({ ...shared, failover });
+    const definitions: VmDefinitions = new VmDefinitions({ world, store, log, snapshot: ownHosts, second, failover });
     const diskQueue = new DiskMoveQueue({
-      ...shared,
+      world,
+      store,
+      moveEvents,
+      taskLog,
+      snapshot: ownHosts,
       disksChange: async (host, vm, why) => await definitions.disksChange(host, vm, why),
       readDefinition: async (host, vm, signal) => await definitions.readDefinition(host, vm, signal),
     });
-    const cutOffVms = new CutOffVms(shared);
+    const cutOffVms = new CutOffVms({ world, store, log, snapshot: ownHosts });
     const isMigrating = (): boolean => unfinished.admitted().length > 0;
     const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => clock.timestamp(), log });
     network.observed.listen((links) => void effects.observe(links));
     const queue = new MoveQueue({
-      ...shared,
-      ...withManaged,
+      store,
+      dirtyRate,
+      vlanProofs,
+      rates,
+      policy,
+      unfinished,
+      batches,
+      moveEvents,
+      taskLog,
+      snapshot: allHosts,
+      refreshHosts,
+      storeProblem,
       otherWork: diskQueue,
       world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
@@ -256,10 +270,19 @@ export class Service implements ControlPlane {
         options.onReport?.(report);
       },
     });
-    const planning = { ...shared, moves: queue };
     const maintenance = new MaintenanceController({
-      ...planning,
-      ...withManaged,
+      world,
+      store,
+      log,
+      stopSignal,
+      intents,
+      cluster,
+      unfinished,
+      context,
+      outlivesProcess,
+      snapshot: allHosts,
+      wakeFor,
+      moves: queue,
       requestDiskMove: async (...words) => await this.diskMoves.request(...words),
       diskMoveOf: (vm) => diskQueue.ofVm(vm),
       removeLeftover: async (...words) => await this.storage.removeLeftover(...words),
@@ -267,29 +290,93 @@ export class Service implements ControlPlane {
       power: async (...words) => await this.vms.power(...words),
     });
     const cutOff = new CutOffHosts({
-      ...planning,
+      world,
+      log,
+      intents,
+      snapshot: ownHosts,
       maintenance,
       isEnabled: () => options.failover?.emptyCutOffHosts !== false,
     });
-    const batchRequests = new BatchController({ ...planning, ...withManaged });
+    const batchRequests = new BatchController({
+      world,
+      store,
+      log,
+      cluster,
+      unfinished,
+      batches,
+      taskLog,
+      context,
+      outlivesProcess,
+      snapshot: allHosts,
+      wakeFor,
+      moves: queue,
+    });
     const isUpdating = (): boolean => this.updates.isOpen();
-    const balance = new BalanceLoop({ ...planning, ...withManaged, batchRequests, settings: policy, isUpdating });
-    const quarantine = new QuarantineController({ ...planning, balance });
+    const balance = new BalanceLoop({
+      world,
+      store,
+      dirtyRate,
+      vlanProofs,
+      rates,
+      policy,
+      log,
+      cluster,
+      unfinished,
+      batches,
+      snapshot: allHosts,
+      batchRequests,
+      settings: policy,
+      isUpdating,
+    });
+    const quarantine = new QuarantineController({ world, log, intents, outlivesProcess, snapshot: ownHosts, balance });
     const power = new PowerLoop({
-      ...planning,
+      world,
+      store,
+      vlanProofs,
+      policy,
+      log,
+      intents,
+      snapshot: ownHosts,
+      moves: queue,
       config: options.power ?? manualPower,
       maintenance,
       isUpdating,
       isOffByOrder: isOff,
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
-    const placements = new PlacementTracker({ ...shared, ...withManaged });
-    this.moves = new MoveRequests({ ...planning, ...withManaged });
+    const placements = new PlacementTracker({ world, store, log, unfinished, snapshot: allHosts });
+    this.moves = new MoveRequests({
+      stopSignal,
+      intents,
+      cluster,
+      moveEvents,
+      taskLog,
+      context,
+      outlivesProcess,
+      wakeFor,
+      moves: queue,
+    });
     const isAsleep = (host: HostName): boolean => power.controller.phaseOf(host) === "asleep";
-    const planner = new StartPlanner({ ...shared, failover, isAsleep });
-    const inspector = new VmInspector({ ...shared, failover });
+    const planner = new StartPlanner({
+      world,
+      store,
+      cluster,
+      unfinished,
+      snapshot: ownHosts,
+      startVerdicts: verdictsFor,
+      failover,
+      isAsleep,
+    });
+    const inspector = new VmInspector({ world, cluster, snapshot: ownHosts, failover });
     const vms = new VmPower({
-      ...shared,
+      world,
+      store,
+      log,
+      cluster,
+      unfinished,
+      snapshot: ownHosts,
+      refreshHosts,
+      wakeFor,
       placements,
       failover,
       planner,
@@ -302,12 +389,26 @@ export class Service implements ControlPlane {
     this.collector = collector;
     this.cluster = cluster;
     const returns = new VmReturns({
-      ...shared,
+      world,
+      store,
+      log,
+      intents,
+      cluster,
+      unfinished,
+      batches,
       batchRequests,
       removeLeftover: async (...words) => await this.storage.removeLeftover(...words),
     });
     const updates = new UpdateController({
-      ...shared,
+      world,
+      store,
+      log,
+      intents,
+      cluster,
+      unfinished,
+      taskLog,
+      snapshot: ownHosts,
+      refreshHosts,
       maintenance,
       returns,
       isOffByOrder: isOff,
@@ -330,12 +431,15 @@ export class Service implements ControlPlane {
       },
     });
     this.updates = updates;
-    const powerControls = new PowerControlRequests({ ...shared, hosts, standby: power.controller });
+    const powerControls = new PowerControlRequests({ world, store, intents, hosts, standby: power.controller });
     this.powerControls = powerControls;
     this.ssh = sshRequests(world);
     this.switches = switchRequests(world);
     this.hosts = new HostRequests({
-      ...shared,
+      world,
+      stopSignal,
+      intents,
+      cluster,
       hosts,
       maintenance,
       quarantine,
@@ -367,37 +471,64 @@ export class Service implements ControlPlane {
       power: vms.power.bind(vms),
       setAutostart: vms.setAutostart.bind(vms),
     };
-    this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, queue, maxMoves: options.maxMoves });
-    this.diskMoves = new DiskMoveRequests({ ...shared, diskQueue });
+    this.bulk = new BulkTasks({
+      world,
+      store,
+      log,
+      stopSignal,
+      cluster,
+      unfinished,
+      taskLog,
+      outlivesProcess,
+      snapshot: allHosts,
+      vms,
+      moves: this.moves,
+      queue,
+      maxMoves: options.maxMoves,
+    });
+    this.diskMoves = new DiskMoveRequests({ world, store, cluster, moveEvents, taskLog, outlivesProcess, diskQueue });
     this.moveEvents = moveEvents;
     this.batches = batchRequests;
     this.balance = balance;
     this.rules = new RuleController({
-      ...shared,
-      ...withManaged,
+      world,
+      intents,
+      cluster,
+      unfinished,
+      moveEvents,
+      snapshot: allHosts,
       balance,
       settings: { failover: options.failover, network: options.network },
       networkHealth: async () => await this.fabric.health(),
       warningsOf: (rules) => failover.warningsOfRules(rules),
     });
     const enforcer = new CpuEnforcer({
-      ...shared,
+      world,
+      log,
+      snapshot: ownHosts,
       pools: () => intents.pools.all(),
       isMigrating: (vm) => unfinished.admitted().some((move) => move.vm === vm),
       settings: options.pools,
     });
-    this.pools = new PoolController({ ...shared, enforcer });
+    this.pools = new PoolController({ intents, cluster, moveEvents, snapshot: ownHosts, enforcer });
     this.power = power;
     this.failover = failover;
     this.fabric = new FabricAccess({ world, cluster, log });
     this.traffic = new TrafficLoop({
-      ...shared,
+      world,
+      log,
+      snapshot: ownHosts,
       settings: options.network ?? noSampling,
       fabric: this.fabric,
       publish: async (events) => await eventWriter.add(events),
     });
     this.storage = new StorageController({
-      ...shared,
+      world,
+      store,
+      log,
+      intents,
+      cluster,
+      snapshot: ownHosts,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
       disksOf: (vm) => definitions.disksOf(vm),
       isRestarted: (vm) => intents.restarts.get(vm)?.phase === "running",
@@ -406,9 +537,17 @@ export class Service implements ControlPlane {
       settings: options.storage ?? manualStorage,
     });
     this.automation = new AutomationSwitch(intents, eventWriter, world.clock);
-    const managedAlarms = new ManagedAlarms(world, () => cluster.snapshot());
+    const managedAlarms = new ManagedAlarms(world, allHosts);
     const release = async (host: HostName, actor: string): Promise<void> => await maintenance.exit(host, actor);
-    this.managers = new ManagerRequests({ ...shared, managed, alarms: managedAlarms, release });
+    this.managers = new ManagerRequests({
+      world,
+      cluster,
+      unfinished,
+      moveEvents,
+      managed,
+      alarms: managedAlarms,
+      release,
+    });
     const { bulk, moves, diskMoves, storage, loads } = this;
     const withTasks = {
       intents,
@@ -424,9 +563,9 @@ export class Service implements ControlPlane {
     const kinds = taskKinds({ ...withTasks, store, moves, diskMoves });
     const tasks = new Tasks({ store: store.tasks, clock, taskLog, kinds });
     const observing = { eventWriter, facts, collector, hosts, managed, cluster, network, questions, placements, loads };
-    const { alarms: sending, storeProblem = () => undefined } = options;
+    const { alarms: sending } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
-    const list = new AlarmList(this, alarmLoads, storeProblem);
+    const list = new AlarmList(this, alarmLoads, () => options.storeProblem?.());
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);
     const alarms = new AlarmWatch({ publish, list, store: store.intents, clock, log, sending, hasManagers });
