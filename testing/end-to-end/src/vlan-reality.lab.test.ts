@@ -60,14 +60,14 @@ function* configurationsToTry(isSwitchReadable: boolean): Generator<SeededConfig
 const isAboutNics = ({ rule }: CheckResult): boolean =>
   /^(?:vlan|bridge|nic|uplink|same-network|frame-size)/.test(rule);
 
-type Verdict = CheckResult["severity"];
+type DryRunSeverity = CheckResult["severity"];
 
-function verdictOf(checks: readonly CheckResult[]): Verdict {
+function verdictOf(checks: readonly CheckResult[]): DryRunSeverity {
   const severities = new Set(checks.filter(isAboutNics).map(({ severity }) => severity));
   return (["block", "unknown", "warn"] as const).find((severity) => severities.has(severity)) ?? "pass";
 }
 
-function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boolean): readonly Verdict[] {
+function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boolean): readonly DryRunSeverity[] {
   if (!given.isSwitchReadable) return works ? ["pass", "warn", "unknown"] : ["block", "unknown"];
   if (!works) return ["block"];
   return standbyWorks ? ["pass", "warn"] : ["warn"];
@@ -75,7 +75,8 @@ function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boo
 
 describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHostsMs + drawingMs }, () => {
   const hosts = new CompleteHosts();
-  const results: { readonly verdict: Verdict; readonly works: boolean; readonly isSwitchReadable: boolean }[] = [];
+  const results: { readonly verdict: DryRunSeverity; readonly works: boolean; readonly isSwitchReadable: boolean }[] =
+    [];
   let twin: TcpTwin;
   let withController: Administrator;
   let withoutController: Administrator;

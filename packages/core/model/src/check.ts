@@ -58,3 +58,6 @@ export const unknownChecksText = (checks: readonly CheckResult[], vm = "the VM")
   unknownsText(unknownsOf([{ vm, checks }]));
 
 const namedVms = 5;
+
+/** What a check has found, without its rule and subject. */
+export type CheckOutcome = Pick<CheckResult, "severity" | "message" | "fix">;

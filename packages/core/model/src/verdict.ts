@@ -1,11 +1,11 @@
 import type { FailoverStatus } from "./records/host-failure.ts";
-import type { ClusterVerdict, Verdict } from "./records/verdict.ts";
+import type { ClusterVerdict, StatusVerdict } from "./records/verdict.ts";
 
-export const goodVerdict = (summary: string): Verdict => ({ state: "good", summary });
-export const badVerdict = (summary: string): Verdict => ({ state: "bad", summary });
-export const notChecked = (summary: string): Verdict => ({ state: "not-checked", summary });
+export const goodVerdict = (summary: string): StatusVerdict => ({ state: "good", summary });
+export const badVerdict = (summary: string): StatusVerdict => ({ state: "bad", summary });
+export const notChecked = (summary: string): StatusVerdict => ({ state: "not-checked", summary });
 
-export const verdictLabels: Readonly<Record<Verdict["state"], string>> = {
+export const verdictLabels: Readonly<Record<StatusVerdict["state"], string>> = {
   good: "OK",
   bad: "Attention",
   "not-checked": "Not checked",

@@ -9,12 +9,12 @@ import {
   notChecked,
   verdictSubjects,
 } from "@trunkline/model";
-import type { AutomationStep, ClusterVerdict, Verdict } from "@trunkline/model";
+import type { AutomationStep, ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import type { HandlerContext } from "./call.ts";
 
 const step = (
   title: string,
-  { state, summary }: Verdict,
+  { state, summary }: StatusVerdict,
   page: string,
   ...words: readonly string[]
 ): AutomationStep => ({
@@ -25,7 +25,7 @@ const step = (
   command: commandLine(["trunkline", ...words]),
 });
 
-const doneIf = (isDone: boolean, summary: string): Verdict => (isDone ? goodVerdict : badVerdict)(summary);
+const doneIf = (isDone: boolean, summary: string): StatusVerdict => (isDone ? goodVerdict : badVerdict)(summary);
 
 export async function automationChecklist(
   plane: HandlerContext["plane"],
@@ -64,7 +64,7 @@ export async function automationChecklist(
       "automatic",
     );
   };
-  const ofAll = (missing: readonly string[]): Verdict =>
+  const ofAll = (missing: readonly string[]): StatusVerdict =>
     missing.length === 0 ? goodVerdict("done for all hosts") : badVerdict(`missing for ${listText(missing)}`);
   const controlled = new Set(
     plane.powerControls.list().flatMap(({ host, controls }) => (controls.length > 0 ? [host] : [])),

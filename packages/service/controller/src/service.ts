@@ -6,11 +6,13 @@
  * interrupted migrations and runs one request.
  */
 import { setMaxListeners } from "node:events";
-import type { ClusterEvent, HostName } from "@trunkline/model";
+import type { ClusterEvent, HostName, Snapshot } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { withKnowledge } from "./knowledge/knowledge.ts";
+import type { MoveContext } from "./moves/judged-move.ts";
+import type { Verdicts } from "./moves/planned-verdict.ts";
 import type { VmPlane } from "./plane/vm-plane.ts";
 import { AutomationSwitch } from "./state/automation.ts";
 import { BalanceLoop } from "./balance/balance-loop.ts";
@@ -53,7 +55,6 @@ import { MoveEvents } from "./state/move-events.ts";
 import { MoveQueue } from "./moves/move-queue.ts";
 import { MoveRequests } from "./moves/move-requests.ts";
 import { startVerdicts } from "./moves/planned-verdict.ts";
-import type { VerdictOptions } from "./moves/planned-verdict.ts";
 import { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";

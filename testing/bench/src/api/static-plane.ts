@@ -17,6 +17,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     traffic: { status: () => ({ isOn: false, hosts: [], gateways: [] }), ofVm: refuse },
     loads: { ofLink: () => [], of: () => [], vms: { of: () => [] } },
     moves: {
+      targets: refuse,
       request: refuse,
       preview: refuse,
       cancel: refuse,

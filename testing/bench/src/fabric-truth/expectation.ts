@@ -49,7 +49,7 @@ function framesOf(paths: readonly Path[], count: number, countedVlan: CountedVla
   return frames;
 }
 
-export interface Verdict {
+export interface PathVerdict {
   readonly agrees: boolean;
   readonly worstRatio: number;
   readonly differing: readonly string[];
@@ -61,7 +61,12 @@ export interface Verdict {
  * @param measured frames without background traffic
  * @param tolerance allowed difference per direction, relative to `count`
  */
-export function compare(alternatives: readonly Frames[], measured: Frames, count: number, tolerance: number): Verdict {
+export function compare(
+  alternatives: readonly Frames[],
+  measured: Frames,
+  count: number,
+  tolerance: number,
+): PathVerdict {
   const candidates = [
     ...alternatives,
     ...alternatives.flatMap((one, at) => mixtures(one, alternatives.slice(at + 1), measured)),
@@ -71,7 +76,7 @@ export function compare(alternatives: readonly Frames[], measured: Frames, count
   return best ?? { agrees: false, worstRatio: 1, differing: ["nothing was predicted"] };
 }
 
-function verdictOf(expected: Frames, measured: Frames, count: number, tolerance: number): Verdict {
+function verdictOf(expected: Frames, measured: Frames, count: number, tolerance: number): PathVerdict {
   const keys = [...new Set([...expected.keys(), ...measured.keys()])].sort();
   const off = keys.map((key) => {
     const [predicted, seen] = [expected.get(key) ?? 0, measured.get(key) ?? 0];

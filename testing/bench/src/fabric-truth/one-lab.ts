@@ -16,12 +16,12 @@ import type { Pair, Placement } from "./cases.ts";
 import { electionsOf } from "./elections.ts";
 import type { ElectionCase } from "./elections.ts";
 import { compare, expectationOf } from "./expectation.ts";
-import type { CountedVlan, Verdict } from "./expectation.ts";
+import type { CountedVlan, PathVerdict } from "./expectation.ts";
 import { findNetwork } from "./found-network.ts";
 import { backgroundOf, measurePairs } from "./measure.ts";
 import type { Measured, Scope } from "./measure.ts";
 
-export interface TruthCase extends Verdict {
+export interface TruthCase extends PathVerdict {
   readonly topology: string;
   readonly placement: string;
   readonly pair: string;

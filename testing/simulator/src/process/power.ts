@@ -47,7 +47,7 @@ export function simulatedPower(
       }
     },
     check: async () => [
-      { rule: "power-way", severity: "pass", subject: label, message: `${method} controls the power of ${label}` },
+      { rule: "power-answers", severity: "pass", subject: label, message: `${method} controls the power of ${label}` },
     ],
     powerOff: async (how, signal) => {
       await ask("power-off", signal, () => {

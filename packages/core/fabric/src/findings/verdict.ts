@@ -1,6 +1,6 @@
 /** Sums up the findings. The absence of findings counts as good only if the whole network is known. */
 import { badVerdict, goodVerdict, notChecked } from "@trunkline/model";
-import type { Verdict } from "@trunkline/model";
+import type { StatusVerdict } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { endName } from "../ports.ts";
 import { countText, listText } from "../words.ts";
@@ -16,7 +16,7 @@ export interface NetworkGaps {
   readonly isDocumentIgnored?: boolean;
 }
 
-export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): Verdict {
+export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): StatusVerdict {
   const findings = checkFabric(index);
   const critical = findings.filter(isCriticalFinding).length;
   const gap = gapOf(index, findings, gaps);

@@ -5,6 +5,7 @@
 import { commandLine, defined, managerProductNames, remembered } from "@trunkline/model";
 import type {
   CheckResult,
+  CheckRule,
   HostName,
   ManagedHost,
   ManagedNetwork,
@@ -88,7 +89,7 @@ function withDoubt({ target, nic }: Question, results: readonly NicResult[]): re
 function nicResults(question: Question): readonly NicResult[] {
   const { index, reading, source, target, nic } = question;
   const subject = nic.network === "" ? target.name : `${target.name}/${nic.network}`;
-  const unknown = (why: string, rule = "vlan-trunked"): NicResult => ({
+  const unknown = (why: string, rule: CheckRule = "vlan-trunked"): NicResult => ({
     rule,
     severity: "unknown",
     subject,

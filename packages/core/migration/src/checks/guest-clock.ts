@@ -1,9 +1,7 @@
 /** Checks the clocks that a guest takes from its host. */
 import { commandLine } from "@trunkline/model";
-import type { CheckResult } from "@trunkline/model";
+import type { CheckOutcome, CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 /** libvirt accepts a difference of 250 parts per million (qemuProcessStartValidateTSC). */
 const tscTolerance = 250e-6;
@@ -24,7 +22,7 @@ export function reenlightenment(facts: MoveFacts): readonly CheckResult[] {
   return [{ ...about(facts), severity: "warn", message, fix }];
 }
 
-function timeZone({ vm, source, target, settings }: MoveFacts): Verdict | undefined {
+function timeZone({ vm, source, target, settings }: MoveFacts): CheckOutcome | undefined {
   if (settings?.utcOffsets === undefined) return undefined;
   const [from, to] = settings.utcOffsets;
   const local = `the clock of ${vm.name} has the local time of its host`;
@@ -40,7 +38,7 @@ function timeZone({ vm, source, target, settings }: MoveFacts): Verdict | undefi
   return { severity: "warn", message, fix };
 }
 
-function counter({ vm, target, equipment }: MoveFacts): Verdict | undefined {
+function counter({ vm, target, equipment }: MoveFacts): CheckOutcome | undefined {
   const wantedHz = vm.needs?.tscHz;
   if (wantedHz === undefined || vm.accelerator !== "kvm") return undefined;
   const needs = `${vm.name} needs a time stamp counter of ${wantedHz} Hz`;

@@ -4,6 +4,7 @@
  */
 import { commandLine } from "@trunkline/model";
 import type {
+  CheckOutcome,
   CheckResult,
   CheckRule,
   HostEquipment,
@@ -30,11 +31,9 @@ export function equipmentOnTarget(facts: MoveFacts): readonly CheckResult[] {
   ];
 }
 
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
-
 interface Question {
   readonly rule: CheckRule;
-  readonly judge: (facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment) => Verdict;
+  readonly judge: (facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment) => CheckOutcome;
 }
 
 const questionsOf = (needs: VmNeeds): readonly Question[] => [
@@ -53,7 +52,7 @@ const valuesOf = ({ references = [] }: VmNeeds, kind: VmReferenceKind): readonly
   ...new Set(references.flatMap((one) => (one.kind === kind ? [one.value] : []))),
 ];
 
-function tpmOffered({ target }: MoveFacts, { tpmBackend = "" }: VmNeeds, { tpmBackends }: HostEquipment): Verdict {
+function tpmOffered({ target }: MoveFacts, { tpmBackend = "" }: VmNeeds, { tpmBackends }: HostEquipment): CheckOutcome {
   if (tpmBackends.includes(tpmBackend))
     return { severity: "pass", message: `${target} offers the TPM backend ${tpmBackend}` };
   return {
@@ -63,7 +62,7 @@ function tpmOffered({ target }: MoveFacts, { tpmBackend = "" }: VmNeeds, { tpmBa
   };
 }
 
-function securityDriversActive({ target }: MoveFacts, needs: VmNeeds, { securityModels }: HostEquipment): Verdict {
+function securityDriversActive({ target }: MoveFacts, needs: VmNeeds, { securityModels }: HostEquipment): CheckOutcome {
   const models = [...new Set(needs.securityLabels?.map(({ model }) => model))];
   if (securityModels === undefined)
     return {
@@ -85,7 +84,7 @@ function cpusOnTarget(
   { vm, target }: MoveFacts,
   { hostCpus }: VmNeeds,
   { cpus = [], pinnedVms = [] }: HostEquipment,
-): Verdict {
+): CheckOutcome {
   const missing = hostCpus.filter((cpu) => !cpus.includes(cpu));
   if (missing.length === 0 && pinnedVms.length > 0)
     return {
@@ -109,7 +108,7 @@ function numaNodesOnTarget(
   { target }: MoveFacts,
   { hostNumaNodes }: VmNeeds,
   { numaNodes = [] }: HostEquipment,
-): Verdict {
+): CheckOutcome {
   const missing = hostNumaNodes.filter((node) => !numaNodes.some(({ id }) => id === node));
   if (missing.length === 0)
     return {
@@ -123,7 +122,7 @@ function numaNodesOnTarget(
   };
 }
 
-function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = [] }: HostEquipment): Verdict {
+function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = [] }: HostEquipment): CheckOutcome {
   const { hostNumaNodes, hugePageKiB = 0 } = needs;
   const usable = numaNodes.filter(({ id }) => hostNumaNodes.length === 0 || hostNumaNodes.includes(id));
   const sizes = usable.flatMap(({ freePages }) => freePages).filter(({ sizeKiB }) => sizeKiB > ordinaryPageKiB);
@@ -145,7 +144,7 @@ function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = 
   };
 }
 
-function secretsOnTarget({ target }: MoveFacts, needs: VmNeeds, { secrets, unanswered }: HostEquipment): Verdict {
+function secretsOnTarget({ target }: MoveFacts, needs: VmNeeds, { secrets, unanswered }: HostEquipment): CheckOutcome {
   const all = needs.secrets.map(secretText).join(", ");
   if (secrets === undefined)
     return {
@@ -174,7 +173,7 @@ const secretTypes: readonly string[] = ["volume", "ceph", "iscsi", "tls", "vtpm"
 
 const secretText = ({ type, uuid, usage }: VmSecret): string => `${type} ${uuid ?? usage ?? ""}`.trim();
 
-function filtersOnTarget(facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment): Verdict {
+function filtersOnTarget(facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment): CheckOutcome {
   const { target } = facts;
   const { networkFilters, usedFilters = [], unanswered } = equipment;
   const filters = [

@@ -1,9 +1,8 @@
 import { commandLine } from "@trunkline/model";
-import type { CheckResult, HostPathKind } from "@trunkline/model";
+import type { CheckOutcome, CheckResult, HostPathKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
 type HostFile = MoveFacts["hostFiles"][number];
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export const hostPathsOnTarget = (facts: MoveFacts): readonly CheckResult[] =>
   facts.hostFiles.map((file) => ({
@@ -12,7 +11,7 @@ export const hostPathsOnTarget = (facts: MoveFacts): readonly CheckResult[] =>
     ...verdictOn(facts, file),
   }));
 
-function verdictOn(facts: MoveFacts, file: HostFile): Verdict {
+function verdictOn(facts: MoveFacts, file: HostFile): CheckOutcome {
   const { source, target } = facts;
   const { path, role, kind = "file", isThere } = file;
   const what = `${path} (${role})`;
@@ -38,7 +37,7 @@ function verdictOn(facts: MoveFacts, file: HostFile): Verdict {
   return { severity: "pass", message: `${what} exists on ${target} too` };
 }
 
-type Lack = (facts: MoveFacts, what: string, path: string) => Required<Omit<Verdict, "severity">>;
+type Lack = (facts: MoveFacts, what: string, path: string) => Required<Omit<CheckOutcome, "severity">>;
 
 const noDevice: Lack = ({ vm, target }, what) => ({
   message: `${target} has no device ${what}`,

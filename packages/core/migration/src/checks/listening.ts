@@ -1,8 +1,6 @@
 import { commandLine } from "@trunkline/model";
-import type { CheckResult, CheckRule, VmReference } from "@trunkline/model";
+import type { CheckOutcome, CheckResult, CheckRule, VmReference } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export function listenersOpen(facts: MoveFacts): readonly CheckResult[] {
   return (facts.vm.needs?.references ?? []).flatMap((reference): readonly CheckResult[] => {
@@ -17,7 +15,7 @@ function ruleOf({ kind, place }: VmReference): CheckRule {
   return place.startsWith("graphics") ? "console-address" : "listen-address";
 }
 
-function verdictOn(facts: MoveFacts, reference: VmReference): Verdict | undefined {
+function verdictOn(facts: MoveFacts, reference: VmReference): CheckOutcome | undefined {
   switch (reference.kind) {
     case "listen-address":
       return addressOwned(facts, reference);
@@ -33,8 +31,8 @@ function verdictOn(facts: MoveFacts, reference: VmReference): Verdict | undefine
   }
 }
 
-function addressOwned({ vm, target, targetListening }: MoveFacts, { owner, value }: VmReference): Verdict {
-  const notKnown = (why: string): Verdict => ({
+function addressOwned({ vm, target, targetListening }: MoveFacts, { owner, value }: VmReference): CheckOutcome {
+  const notKnown = (why: string): CheckOutcome => ({
     severity: "unknown",
     message: `the ${owner} listens on ${value}, but it is unknown whether ${target} has this address: ${why}`,
     fix: `on ${target}: ip -brief address`,
@@ -54,7 +52,7 @@ function portFree(
   { vm, target, targetListening }: MoveFacts,
   { owner, place, value }: VmReference,
   protocol: "TCP" | "UDP",
-): Verdict {
+): CheckOutcome {
   if (!targetListening.known)
     return {
       severity: "unknown",
@@ -72,7 +70,7 @@ function portFree(
   };
 }
 
-function networkOnTarget({ target, targetNetworking }: MoveFacts, { owner, value }: VmReference): Verdict {
+function networkOnTarget({ target, targetNetworking }: MoveFacts, { owner, value }: VmReference): CheckOutcome {
   const { networks } = targetNetworking;
   if (!networks.known)
     return {
@@ -89,7 +87,7 @@ function networkOnTarget({ target, targetNetworking }: MoveFacts, { owner, value
   };
 }
 
-function nameFree({ vm, target, targetNetworking }: MoveFacts, { owner, value }: VmReference): Verdict {
+function nameFree({ vm, target, targetNetworking }: MoveFacts, { owner, value }: VmReference): CheckOutcome {
   const { devices } = targetNetworking;
   if (!devices.known)
     return {

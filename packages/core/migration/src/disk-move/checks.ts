@@ -62,14 +62,14 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
   return worstFirst(found.map((verdict) => ({ subject: `${facts.vm.name}/${facts.disk.target}`, ...verdict })));
 };
 
-type Verdict = Omit<CheckResult, "subject">;
+type DiskMoveOutcome = Omit<CheckResult, "subject">;
 
 /** Share of a pool that stays free, because other VMs stop when their pool is full. */
 const reserve = 0.05;
 
 export const reservedBytes = (capacityBytes: number): number => capacityBytes * reserve;
 
-function jobInProgress({ vm, host, disk }: DiskMoveFacts): Verdict {
+function jobInProgress({ vm, host, disk }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "job-in-progress";
   const hasJob = vm.needs?.blockJobs.includes(disk.target) === true;
   if (vm.job === "none" && !hasJob) return { rule, severity: "pass", message: `no other job uses ${disk.target}` };
@@ -88,7 +88,7 @@ function jobInProgress({ vm, host, disk }: DiskMoveFacts): Verdict {
  * Checks that no other VM uses the disk. After the move, each VM would write to its own image and miss the writes of
  * the others.
  */
-function notShared({ disk, plan, users, host }: DiskMoveFacts): Verdict {
+function notShared({ disk, plan, users, host }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "disk-shared";
   const { path } = plan.from;
   const fix = `stop the other VMs, or leave ${disk.target} where it is`;
@@ -117,7 +117,7 @@ function notShared({ disk, plan, users, host }: DiskMoveFacts): Verdict {
   };
 }
 
-function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verdict {
+function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "disk-place";
   const command =
     to.kind === "file" ? commandLine`qemu-img info -U ${to.path}` : commandLine`wipefs --no-act ${to.path}`;
@@ -145,7 +145,7 @@ function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verd
   };
 }
 
-function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
+function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "disk-room";
   const pool = to.pool ?? to.path;
   const fix = `free space on ${host}: ${commandLine`virsh vol-list ${pool} --details`}`;
@@ -166,7 +166,7 @@ function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
   return { rule, severity: "pass", message: needs };
 }
 
-function snapshotsLost(facts: DiskMoveFacts): Verdict {
+function snapshotsLost(facts: DiskMoveFacts): DiskMoveOutcome {
   const { vm, disk, host, snapshots } = facts;
   const rule = "disk-snapshots";
   const list = `on ${host}: ${commandLine`virsh snapshot-list ${vm.name}`}`;
@@ -190,7 +190,7 @@ function snapshotsLost(facts: DiskMoveFacts): Verdict {
 function otherSnapshotsLost(
   { disk, host, plan, image, revertingSnapshots = [] }: DiskMoveFacts,
   list: string,
-): Omit<Verdict, "rule"> {
+): Omit<DiskMoveOutcome, "rule"> {
   const { from } = plan;
   const inImage = image?.known === true ? image.value.snapshots : [];
   const command =
@@ -221,14 +221,14 @@ function otherSnapshotsLost(
   return { severity: "pass", message: `${disk.target} has no snapshots` };
 }
 
-function backingFilesMerged({ disk: { target, backingChain = [] } }: DiskMoveFacts): readonly Verdict[] {
+function backingFilesMerged({ disk: { target, backingChain = [] } }: DiskMoveFacts): readonly DiskMoveOutcome[] {
   if (backingChain.length === 0) return [];
   const message = `the new image of ${target} also gets the data of its ${countText(backingChain.length, "backing file")}, and no longer depends on a template`;
   return [{ rule: "disk-place", severity: "pass", message }];
 }
 
 /** Dirty bitmaps survive a live copy from qcow2 to qcow2, and a copy of the file. */
-function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readonly Verdict[] {
+function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readonly DiskMoveOutcome[] {
   const rule = "disk-checkpoints";
   if (plan.from.format === "raw" || copiesFile(plan)) return [];
   if (plan.to.format !== "raw" && plan.offline === undefined) return [];
@@ -256,7 +256,7 @@ function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readon
   ];
 }
 
-const notEncrypted = ({ disk, isEncrypted, plan }: DiskMoveFacts): readonly Verdict[] =>
+const notEncrypted = ({ disk, isEncrypted, plan }: DiskMoveFacts): readonly DiskMoveOutcome[] =>
   isEncrypted && !copiesFile(plan)
     ? [
         {
@@ -268,7 +268,7 @@ const notEncrypted = ({ disk, isEncrypted, plan }: DiskMoveFacts): readonly Verd
       ]
     : [];
 
-function sameDefinition({ vm, host, disk, plan, storedPath }: DiskMoveFacts): readonly Verdict[] {
+function sameDefinition({ vm, host, disk, plan, storedPath }: DiskMoveFacts): readonly DiskMoveOutcome[] {
   if (storedPath === undefined || storedPath === plan.from.path) return [];
   return [
     {
@@ -280,7 +280,15 @@ function sameDefinition({ vm, host, disk, plan, storedPath }: DiskMoveFacts): re
   ];
 }
 
-function copiesOffline({ vm, host, disk, plan, image, offline, isEncrypted }: DiskMoveFacts): readonly Verdict[] {
+function copiesOffline({
+  vm,
+  host,
+  disk,
+  plan,
+  image,
+  offline,
+  isEncrypted,
+}: DiskMoveFacts): readonly DiskMoveOutcome[] {
   // qemu-img cannot read an encrypted image, which has its own block.
   if (offline === undefined || (isEncrypted && !copiesFile(plan))) return [];
   const rule = "disk-copy";
@@ -306,7 +314,7 @@ function whyOtherChain({ backingChain = [] }: VmDisk, image: ImageContents | und
 }
 
 /** libvirt restores saved memory with the definition that was saved with it. */
-function noSavedMemory({ vm, offline }: DiskMoveFacts): readonly Verdict[] {
+function noSavedMemory({ vm, offline }: DiskMoveFacts): readonly DiskMoveOutcome[] {
   const saved = offline?.hasSavedMemory;
   if (saved === undefined || (saved.known && !saved.value)) return [];
   return [
@@ -321,7 +329,7 @@ function noSavedMemory({ vm, offline }: DiskMoveFacts): readonly Verdict[] {
   ];
 }
 
-function oneDefinition({ vm, host, offline }: DiskMoveFacts): readonly Verdict[] {
+function oneDefinition({ vm, host, offline }: DiskMoveFacts): readonly DiskMoveOutcome[] {
   if (offline === undefined || offline.alsoDefinedOn.length === 0) return [];
   return [
     {

@@ -21,7 +21,7 @@ import type { MoveDriver, MoveFailure, VmLocation } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { settleIdle } from "../settle/settle-idle.ts";
 import { settle } from "../settle/settle.ts";
-import type { SettleContext, Verdict } from "../settle/settle.ts";
+import type { SettleContext, SettleVerdict } from "../settle/settle.ts";
 import type { Cause, HostAnswers, MoveEffect, MoveEvent, MoveState, Reconciling, Step, Switching } from "./state.ts";
 
 export const initialState = (driver: MoveDriver): MoveState => ({ phase: "queued", driver });
@@ -200,7 +200,7 @@ function fromReconciling(state: Reconciling, event: MoveEvent): Step {
   }
 }
 
-const verdictOn = ({ source, target, guest }: HostAnswers, context: SettleContext): Verdict =>
+const verdictOn = ({ source, target, guest }: HostAnswers, context: SettleContext): SettleVerdict =>
   guest === undefined ? settle(source, target, context) : settleIdle(guest, source, target, context);
 
 /** Applies the decision table of `settle.ts` to the states of both hosts, and limits the number of queries. */

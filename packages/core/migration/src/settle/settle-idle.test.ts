@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { limits } from "../limits.ts";
 import { domainState } from "./domain-state.fixture.ts";
 import { settleIdle } from "./settle-idle.ts";
-import type { SettleContext, Verdict } from "./settle.ts";
+import type { SettleContext, SettleVerdict } from "./settle.ts";
 
 const context: SettleContext = { mayRunOnTarget: true, ranOnTarget: false, transferIsOurs: false, attempt: 0 };
 
-type Row = readonly [source: string, target: string, verdict: Verdict["kind"]];
+type Row = readonly [source: string, target: string, verdict: SettleVerdict["kind"]];
 
 const paused: readonly Row[] = [
   ["paused/user", "absent", "stayed"],

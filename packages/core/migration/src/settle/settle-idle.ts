@@ -5,16 +5,16 @@
 import type { DomainState, IdleGuest } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { settle } from "./settle.ts";
-import type { SettleContext, Verdict } from "./settle.ts";
+import type { SettleContext, SettleVerdict } from "./settle.ts";
 
 export const settleIdle = (
   guest: IdleGuest,
   source: DomainState,
   target: DomainState,
   context: SettleContext,
-): Verdict => (guest === "off" ? settleStopped(source, target) : settlePaused(source, target, context));
+): SettleVerdict => (guest === "off" ? settleStopped(source, target) : settlePaused(source, target, context));
 
-function settlePaused(source: DomainState, target: DomainState, context: SettleContext): Verdict {
+function settlePaused(source: DomainState, target: DomainState, context: SettleContext): SettleVerdict {
   const isPaused = source.kind === "present" && source.power === "paused" && source.reason !== "starting-up";
   if (!isPaused || target.kind !== "present" || (target.power !== "paused" && target.power !== "running"))
     return settle(source, target, context);
@@ -34,7 +34,7 @@ function settlePaused(source: DomainState, target: DomainState, context: SettleC
 }
 
 /** While both hosts have the definition, the source still has all files of the VM, so the source keeps it. */
-function settleStopped(source: DomainState, target: DomainState): Verdict {
+function settleStopped(source: DomainState, target: DomainState): SettleVerdict {
   for (const [side, state] of [
     ["source", source],
     ["target", target],

@@ -3,7 +3,7 @@ import type { DomainState } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { jobs, powers, reasons, domainState } from "./domain-state.fixture.ts";
 import { settle } from "./settle.ts";
-import type { SettleContext, Verdict } from "./settle.ts";
+import type { SettleContext, SettleVerdict } from "./settle.ts";
 
 const defaults: SettleContext = { mayRunOnTarget: true, ranOnTarget: false, transferIsOurs: false, attempt: 0 };
 const patient: Partial<SettleContext> = { attempt: limits.reconcileMaxPolls };
@@ -17,7 +17,7 @@ const runs: readonly (readonly [
   row: string,
   source: string,
   target: string,
-  verdict: Verdict["kind"],
+  verdict: SettleVerdict["kind"],
   context?: Partial<SettleContext>,
 ])[] = [
   // 1. Pre-copy, peer-to-peer.
@@ -185,7 +185,7 @@ const everyContext: readonly SettleContext[] = either.flatMap((mayRunOnTarget) =
   ),
 );
 
-type Invariant = (source: DomainState, target: DomainState, context: SettleContext, verdict: Verdict) => boolean;
+type Invariant = (source: DomainState, target: DomainState, context: SettleContext, verdict: SettleVerdict) => boolean;
 
 const isRunning = (state: DomainState): boolean => state.kind === "present" && state.power === "running";
 const isSilent = (state: DomainState): boolean => state.kind === "unreachable";

@@ -14,7 +14,7 @@
 import type { PowerState, DomainState } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
-export type Verdict =
+export type SettleVerdict =
   /** The VM runs on the source, or is paused there as before. The target has no copy. */
   | { readonly kind: "stayed"; readonly why: string }
   /** The VM runs on the target. The source has no copy. */
@@ -45,7 +45,7 @@ type Present = Extract<DomainState, { kind: "present" }>;
 type Holding = Present & { readonly power: Exclude<PowerState, "shutoff" | "crashed"> };
 type Answer = Exclude<DomainState, { kind: "unreachable" }>;
 
-export function settle(source: DomainState, target: DomainState, context: SettleContext): Verdict {
+export function settle(source: DomainState, target: DomainState, context: SettleContext): SettleVerdict {
   if (source.kind === "unreachable") return waitFor("source", source.why);
   if (target.kind === "unreachable") {
     if (isRunning(source) && source.job !== "migration-out" && !context.mayRunOnTarget)
@@ -63,7 +63,7 @@ export function settle(source: DomainState, target: DomainState, context: Settle
   return { kind: "stuck", why: `the source reports the unexpected state "${source.power}"` };
 }
 
-function withoutSource(target: Answer): Verdict {
+function withoutSource(target: Answer): SettleVerdict {
   if (!holdsVm(target)) return { kind: "nowhere", why: "neither host has a running copy: the QEMU process is gone" };
   if (target.reason === "postcopy-failed")
     return {
@@ -84,7 +84,7 @@ function withoutSource(target: Answer): Verdict {
  * The source runs the VM, or paused it for another reason than the migration: there was no switch-over, or it was
  * reverted.
  */
-function withLiveSource(source: Present, target: Answer, context: SettleContext): Verdict {
+function withLiveSource(source: Present, target: Answer, context: SettleContext): SettleVerdict {
   const how = source.power === "running" ? "runs" : "is paused";
   if (source.job === "migration-out") {
     if (context.transferIsOurs) return { kind: "wait", why: "the source is still sending the VM" };
@@ -107,7 +107,7 @@ function withLiveSource(source: Present, target: Answer, context: SettleContext)
   };
 }
 
-function withPausedSource(source: Present, target: Answer, context: SettleContext): Verdict {
+function withPausedSource(source: Present, target: Answer, context: SettleContext): SettleVerdict {
   switch (source.reason) {
     case "migration":
       return duringSwitchOver(source, target, context);
@@ -121,7 +121,7 @@ function withPausedSource(source: Present, target: Answer, context: SettleContex
   }
 }
 
-function duringSwitchOver(source: Present, target: Answer, context: SettleContext): Verdict {
+function duringSwitchOver(source: Present, target: Answer, context: SettleContext): SettleVerdict {
   if (source.job === "migration-in")
     return { kind: "wait", why: "the source is receiving the VM in another migration" };
   if (holdsVm(target)) {
@@ -161,7 +161,7 @@ function duringSwitchOver(source: Present, target: Answer, context: SettleContex
   return { kind: "resume-source", why: "the VM is paused on the source, and the target has no copy" };
 }
 
-function inPostCopy(source: Present, target: Answer, { transferIsOurs, attempt }: SettleContext): Verdict {
+function inPostCopy(source: Present, target: Answer, { transferIsOurs, attempt }: SettleContext): SettleVerdict {
   if (!holdsVm(target))
     return {
       kind: "nowhere",
@@ -203,7 +203,7 @@ const isRunning = (domainState: DomainState): domainState is Present =>
 const isWaitingCopy = (domainState: Present): boolean =>
   domainState.power === "paused" && (domainState.reason === "migration" || domainState.reason === "starting-up");
 
-const waitFor = (side: "source" | "target", why: string): Verdict => ({
+const waitFor = (side: "source" | "target", why: string): SettleVerdict => ({
   kind: "wait",
   why: `the ${side} does not answer (${why}), so the state of the VM there is unknown`,
 });

@@ -23,8 +23,12 @@ export const networkTables = {
         "a libvirt network is of another kind on the target: bridged, behind NAT, routed or isolated",
         "compare `virsh net-dumpxml NETWORK`",
       ),
+      block(
+        "the libvirt network, its default port group or the NIC's port group sets another VLAN on the target",
+        "the same",
+      ),
       warn(
-        "port groups use different VLAN tags; or the uplinks of Linux bridges do, unless the switch ports put both into the same VLAN",
+        "the uplinks of Linux bridges use different VLAN tags, unless the switch ports put both into the same VLAN",
         "compare them",
       ),
       unknown(

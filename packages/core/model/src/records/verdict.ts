@@ -8,7 +8,7 @@ const fields = {
 };
 
 export const verdictSchema = record("Verdict", fields, "A result that pages, commands and alarms share.");
-export interface Verdict extends RecordOf<typeof verdictSchema> {}
+export interface StatusVerdict extends RecordOf<typeof verdictSchema> {}
 
 export const clusterVerdictSchema = record("ClusterVerdict", {
   subject: z.enum(["failover-capacity", "failover-protection", "network", "updates"]),

@@ -20,7 +20,7 @@ import type {
   HostObservation,
   Rule,
   Snapshot,
-  Verdict,
+  StatusVerdict,
   VmId,
   VmObservation,
 } from "@trunkline/model";
@@ -57,7 +57,7 @@ interface Shortage {
 /** @param failing number of hosts that may fail together. Checks each single host, and that many of the largest. */
 export function failoverReserve(current: Snapshot, failing: number, change: ReserveChange = {}): FailoverReserve {
   const { spareMiB, shortages } = reserveOf(current, failing, change);
-  const verdictOf = (): Verdict => {
+  const verdictOf = (): StatusVerdict => {
     if (current.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
     if (failing === 0) return notChecked("no memory is reserved, because power.failoverHosts is 0");
     const [shortage] = shortages;

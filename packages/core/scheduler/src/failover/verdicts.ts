@@ -7,7 +7,7 @@ import type {
   HostProtection,
   Snapshot,
   UnprotectedVm,
-  Verdict,
+  StatusVerdict,
   VmAudit,
   VmRestart,
 } from "@trunkline/model";
@@ -37,7 +37,7 @@ interface ClusterFacts extends ProtectionFacts, FailoverDryRun {
 
 const isOff = "failover is off, so the VMs of a failed host stay off";
 
-export function protectionVerdict(facts: ClusterFacts): Verdict {
+export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
   const { automation, snapshot, protection, storeProblem, unprotected, doubt } = facts;
   const { doubled, sharedDisks, down: stopped, unread } = facts.audit ?? noFindings;
   if (doubled.length > 0) return badVerdict(`more than one copy of ${namesOf(doubled)} runs`);
@@ -119,7 +119,7 @@ export function planVerdict(
   automation: FailoverAutomation | undefined,
   snapshot: Snapshot,
   storeProblem?: string,
-): Verdict {
+): StatusVerdict {
   const all = restarts.length + lost.length;
   const isUnknown = hostsWithUnknownVms(snapshot).includes(host);
   if (all === 0) return isUnknown ? notChecked(`the VMs of ${host} are unknown`) : goodVerdict("no running VMs");

@@ -1,6 +1,6 @@
 /** Decides whether hosts are up to date. Pure. */
 import { badVerdict, countText, goodVerdict, listText, notChecked } from "@trunkline/model";
-import type { CheckedHostUpdates, HostUpdates, Verdict } from "@trunkline/model";
+import type { CheckedHostUpdates, HostUpdates, StatusVerdict } from "@trunkline/model";
 
 export function hostUpdatesVerdict({
   manager,
@@ -9,7 +9,7 @@ export function hostUpdatesVerdict({
   onOldQemu,
   keptBack = [],
   problems,
-}: HostUpdates): Verdict {
+}: HostUpdates): StatusVerdict {
   if (manager === "command") return notChecked("the update command of the inventory does not list its updates");
   const due = [
     ...(updates.length === 0 ? [] : [`${countText(updates.length, "update")} pending`]),
@@ -21,8 +21,8 @@ export function hostUpdatesVerdict({
   return problems.length > 0 ? notChecked(problems.join("; ")) : goodVerdict("up to date");
 }
 
-export function updatesVerdict(hosts: readonly CheckedHostUpdates[]): Verdict {
-  const inState = (state: Verdict["state"]) => hosts.filter(({ verdict }) => verdict.state === state);
+export function updatesVerdict(hosts: readonly CheckedHostUpdates[]): StatusVerdict {
+  const inState = (state: StatusVerdict["state"]) => hosts.filter(({ verdict }) => verdict.state === state);
   const [due, unchecked] = [inState("bad"), inState("not-checked")];
   const gap = `the updates of ${listText(unchecked.map(({ host }) => host))} are unknown`;
   if (hosts.length === 0) return notChecked("there is no host that Trunkline updates");

@@ -5,7 +5,8 @@
 import { realWorld, systemClock, systemRandom } from "@trunkline/adapters";
 import { createClient } from "@trunkline/api";
 import type { Client } from "@trunkline/api";
-import { createLogger, readConfig } from "@trunkline/config";
+import { LiveConfig, createLogger, readConfig } from "@trunkline/config";
+import type { ServiceConfig } from "@trunkline/config";
 import { noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";

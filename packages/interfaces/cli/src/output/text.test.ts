@@ -82,7 +82,8 @@ describe("the text of a report", () => {
 });
 
 describe("the text of checks", () => {
-  const unasked = (rule: string) => ({ rule, severity: "unknown", subject: "vm1", message: "h2 was silent" }) as const;
+  const unasked = (rule: CheckRule) =>
+    ({ rule, severity: "unknown", subject: "vm1", message: "h2 was silent" }) as const;
   const block = {
     rule: "target-reachable",
     severity: "block",

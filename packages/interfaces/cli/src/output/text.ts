@@ -57,7 +57,7 @@ export function cheaperLine({ at, totalMs }: CheaperTime): string {
   return `  at ${time} the VM is usually quiet, and the migration would take about ${roughly(totalMs)}`;
 }
 
-type Finding = Omit<CheckResult, "subject">;
+type Finding = CheckOutcome & { readonly rule: string };
 
 const usualRuleWidth = 17;
 

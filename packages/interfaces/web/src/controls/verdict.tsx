@@ -1,12 +1,12 @@
 import { verdictLabels, verdictSubjects } from "@trunkline/model";
-import type { ClusterVerdict, Verdict } from "@trunkline/model";
+import type { ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import { sentence } from "../show/error-text.ts";
 import { ScreenLink } from "./screen-link.tsx";
 import { StateLabel } from "./state-label.tsx";
 import type { Status } from "./state-label.tsx";
 import "./verdict.css";
 
-export const verdictStatuses: Readonly<Record<Verdict["state"], Status>> = {
+export const verdictStatuses: Readonly<Record<StatusVerdict["state"], Status>> = {
   good: "success",
   bad: "warning",
   "not-checked": "unknown",
@@ -14,7 +14,7 @@ export const verdictStatuses: Readonly<Record<Verdict["state"], Status>> = {
 
 export interface VerdictTextProps {
   readonly subject?: ClusterVerdict["subject"];
-  readonly verdict: Verdict;
+  readonly verdict: StatusVerdict;
 }
 
 export function VerdictText({ subject, verdict: { state, summary } }: VerdictTextProps) {

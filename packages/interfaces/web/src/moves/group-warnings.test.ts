@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { CheckResult } from "@trunkline/model";
 import { groupWarnings } from "./group-warnings.ts";
 
-const warning = (rule: string, subject: string, severity: CheckResult["severity"] = "warn"): CheckResult => ({
+const warning = (rule: CheckRule, subject: string, severity: CheckResult["severity"] = "warn"): CheckResult => ({
   rule,
   severity,
   subject,

@@ -15,7 +15,7 @@ const checkTexts: Readonly<Record<string, string>> = {
   "placement-rules": "Blocked by a placement rule",
 };
 
-export function shortCheck({ rule, message }: Pick<CheckResult, "rule" | "message">): string {
+export function shortCheck({ rule, message }: { readonly rule: string; readonly message: string }): string {
   const text = checkTexts[rule] ?? firstClause(message);
   const missingMiB = Number(/(\d+) MiB short/.exec(message)?.[1] ?? 0);
   if (missingMiB === 0) return text;

@@ -1,13 +1,14 @@
 import {
   abortJobFlags,
+  attribute,
   domByUuid,
   jobStatsFlags,
   numberParam,
   parseCapabilities,
   parseDomain,
+  parseDomainCapabilities,
   parseXml,
   readReferences,
-  parseDomainCapabilities,
   remoteErrorCode,
   shutoffReason,
   statsGroups,
@@ -68,7 +69,7 @@ import type {
 } from "@trunkline/ports";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { systemClock } from "../system/system-clock.ts";
-import { withoutTargetChoices } from "./target-choices.ts";
+import { withVlanOrigins, withoutTargetChoices } from "./target-choices.ts";
 import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./storage/checkpoints.ts";
 import { commonCpu, compareCpu, hostCpuOf, processorOf } from "./compare-cpu.ts";
 import { ConnectionHolder } from "./connection-holder.ts";

@@ -1,5 +1,6 @@
-import { parseXml, readReferences, xmlFlags } from "@trunkline/libvirt";
+import { parseDomain, parseXml, readReferences, xmlFlags } from "@trunkline/libvirt";
 import type { Connection, Dom, DomainReference } from "@trunkline/libvirt";
+import type { VmNic } from "@trunkline/model";
 
 /**
  * Removes the addresses and ports of consoles that the target chooses anew. The running definition shows only the

@@ -18,7 +18,7 @@ import type {
   Snapshot,
   StoragePool,
   UpdateRun,
-  Verdict,
+  StatusVerdict,
   VmAudit,
   VmId,
   VmRestart,
@@ -166,7 +166,7 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
       ? []
       : [{ ...warning("host-lease", host), title, why, since: null, host }];
   });
-  const ofVerdict = (alarm: Omit<Untitled, "why" | "since">, verdict: Verdict | undefined): readonly Untitled[] =>
+  const ofVerdict = (alarm: Omit<Untitled, "why" | "since">, verdict: StatusVerdict | undefined): readonly Untitled[] =>
     verdict?.state === "bad" ? [{ ...alarm, why: verdict.summary, since: null }] : [];
   const capacity = { ...warning("failover-reserve", "memory"), title: "too little memory for a failover" };
   const protection = { ...warning("failover-unprotected", "cluster"), title: "failover does not protect all VMs" };

@@ -10,7 +10,7 @@ import {
   messageOf,
   notChecked,
 } from "@trunkline/model";
-import type { HostObservation, Slowdown, Verdict, VmId, VmObservation } from "@trunkline/model";
+import type { HostObservation, Slowdown, StatusVerdict, VmId, VmObservation } from "@trunkline/model";
 import type { DiskWaitSource } from "../balance/disk-wait-watch.ts";
 import type { ControlPlane, SlowdownPlane } from "../plane/control-plane.ts";
 
@@ -24,7 +24,7 @@ const limits = {
   diskAnswerMs: 5_000,
 } as const;
 
-const order: readonly Verdict["state"][] = ["bad", "not-checked", "good"];
+const order: readonly StatusVerdict["state"][] = ["bad", "not-checked", "good"];
 
 interface Plane {
   readonly cluster: Pick<ControlPlane["cluster"], "snapshot">;
@@ -67,7 +67,7 @@ export class Slowdowns implements SlowdownPlane {
     return order.flatMap((state) => causes.filter((cause) => cause.state === state));
   }
 
-  async #diskLatency({ id, host }: VmObservation, caller: AbortSignal): Promise<Verdict> {
+  async #diskLatency({ id, host }: VmObservation, caller: AbortSignal): Promise<StatusVerdict> {
     const { clock } = this.#world;
     const hypervisor = this.#world.hypervisor(host);
     if (hypervisor.diskWaits === undefined) return unreported;
@@ -90,13 +90,13 @@ export class Slowdowns implements SlowdownPlane {
 }
 
 const unreported = notChecked("the host has not reported this figure");
-const judged = (isBad: boolean, summary: string): Verdict => (isBad ? badVerdict : goodVerdict)(summary);
+const judged = (isBad: boolean, summary: string): StatusVerdict => (isBad ? badVerdict : goodVerdict)(summary);
 const percent = (ratio: number): string => `${Math.round(100 * ratio)} %`;
 
-const share = (ratio: number | null | undefined, limit: number, words: string): Verdict =>
+const share = (ratio: number | null | undefined, limit: number, words: string): StatusVerdict =>
   typeof ratio === "number" ? judged(ratio >= limit, `${percent(ratio)} ${words}`) : unreported;
 
-function hostLoad(host: HostObservation): Verdict {
+function hostLoad(host: HostObservation): StatusVerdict {
   const [cpu, memory] = [host.figures?.cpuUsedRatio ?? null, memoryUsedRatio(host)];
   if (cpu === null || memory === null) return unreported;
   return judged(
@@ -105,7 +105,7 @@ function hostLoad(host: HostObservation): Verdict {
   );
 }
 
-function detour(index: FabricIndex | undefined, { name, host }: VmObservation): Verdict {
+function detour(index: FabricIndex | undefined, { name, host }: VmObservation): StatusVerdict {
   const trombone = index && measuredTromboneOf(index, name);
   if (trombone !== undefined) return badVerdict(trombone);
   const site = index?.siteOf(host);

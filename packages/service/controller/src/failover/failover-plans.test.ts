@@ -237,7 +237,13 @@ it.each([[["the VM's TPM state is only on h1"]], [[]]])(
       await store.definitions.put([{ ...kept, lacks }]);
       const seen = new LastSeenTracker(store.definitions);
       await seen.load();
-      const options = { world, store, seen, guard: service.failover.guard, snapshot: () => service.cluster.own() };
+      const options = {
+        world: withKnowledge(world),
+        store,
+        seen,
+        guard: service.failover.guard,
+        snapshot: () => service.cluster.own(),
+      };
       const whyNotOn = async (target: string): Promise<string | null> =>
         await whyNotRestart(
           options,

@@ -19,7 +19,7 @@ import type {
   MoveRequest,
   PlannedMove,
   Rule,
-  Verdict,
+  StatusVerdict,
   VmAudit,
   VmId,
   VmObservation,
@@ -179,7 +179,7 @@ export class Failover implements FailoverPlane {
   }
 
   /** Returns the capacity after an evacuation of the host. undefined: Trunkline would not restart its VMs anyway. */
-  capacityWithout(host: HostName, moves: readonly PlannedMove[]): Verdict | undefined {
+  capacityWithout(host: HostName, moves: readonly PlannedMove[]): StatusVerdict | undefined {
     const isOwn = this.#options.world.inventory.hosts.some(({ name }) => name === host);
     return this.automation === "off" || !isOwn ? undefined : this.#reserve({ without: { host, moves } }).verdict;
   }

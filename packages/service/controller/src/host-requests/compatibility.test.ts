@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { CheckResult, Severity } from "@trunkline/model";
 import { obstaclesOf } from "./compatibility.ts";
 
-const check = (rule: string, severity: Severity, subject: string): CheckResult => ({
+const check = (rule: CheckRule, severity: Severity, subject: string): CheckResult => ({
   rule,
   severity,
   subject,

@@ -64,7 +64,8 @@ async function look({ devices, migration, ping = () => unanswered, wasAnswered =
     clock: { nowMs: () => 0 },
     inventory: { hosts: [{ name: h1, ...(migration === undefined ? {} : { migration: { address: migration } }) }] },
     ...shellPorts((host: HostName) => ({ run: async (command: readonly string[]) => await run(host, command) })),
-  } as unknown as World;
+    knowledge: new Knowledge(new VirtualClock()),
+  } as unknown as InformedWorld;
   if (devices !== undefined) await networkOfHost(world, h1, never);
   const pings = await pingFromPeers(world, h1, [h2, h3], never);
   return judgePings(pings, pings.results.filter(wasAnswered));

@@ -73,9 +73,15 @@ describe("snapshots of a migrated VM", () => {
     const { request } = await begin(scripted);
     await world.hypervisor(request.source).forgetSnapshots?.(request.vm, ["clean", "patched"], never);
     const state = { phase: "preparing", driver: "client", step: "begin", cancelRequested: false } as const;
-    const report = await settleInterrupted(world, journal, { request, state, predicted: null }, observer, {
-      cancel: never,
-    });
+    const report = await settleInterrupted(
+      withKnowledge(world),
+      journal,
+      { request, state, predicted: null },
+      observer,
+      {
+        cancel: never,
+      },
+    );
     expect(report.evidence).toMatchObject([{ rule: "snapshots", severity: "pass" }]);
     expect(about(scripted.calls).slice(1)).toEqual(["snapshot clean on h1@failed", "snapshot patched on h1@failed"]);
     expect(scripted.carried.size).toBe(0);

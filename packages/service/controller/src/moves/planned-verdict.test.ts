@@ -5,6 +5,7 @@ import { failoverQuestions } from "@trunkline/scheduler";
 import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import { Service } from "../index.ts";
+import { withKnowledge } from "../knowledge/knowledge.ts";
 import { Verdicts } from "./planned-verdict.ts";
 
 const noPrediction = { totalMs: 0, downtimeMs: 0, bytes: 0, rounds: 0, converges: false, basis: "" };

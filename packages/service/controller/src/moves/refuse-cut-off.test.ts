@@ -41,7 +41,8 @@ function cluster(...past: readonly Past[]) {
       domainState: async () => (guest.runsOnTarget ? { kind: "present", power: "running" } : { kind: "absent" }),
       describeVm: async () => ({ name: "app1" }),
     }),
-  } as unknown as World;
+    knowledge: new Knowledge(new VirtualClock()),
+  } as unknown as InformedWorld;
   const refusal = async (): Promise<unknown> =>
     await refuseCutOff(world, journal, target, never).catch((error: unknown) => error);
   return { clock, world, journal, guest, refusal, report: (): MoveReport | null | undefined => moves[0]?.report };

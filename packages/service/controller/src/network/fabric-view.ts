@@ -238,7 +238,7 @@ async function answerOf(
 }
 
 export async function changePorts(
-  world: InformedWorld,
+  world: World,
   changes: readonly PortChange[],
   signal: AbortSignal,
 ): Promise<readonly PortChange[]> {
@@ -257,7 +257,7 @@ export async function changePorts(
   return changes;
 }
 
-function switchOf(world: InformedWorld, name: string): VirtualSwitch {
+function switchOf(world: World, name: string): VirtualSwitch {
   const device = world.virtualSwitches().find((candidate) => candidate.name === name);
   if (device !== undefined) return device;
   throw new TrunklineError(
@@ -281,7 +281,7 @@ async function demandTaken(device: VirtualSwitch, { port, after }: PortChange, s
 
 /** Undoes changes. Has its own timeouts, because the request may have been aborted. */
 async function takeBack(
-  world: InformedWorld,
+  world: World,
   made: readonly { readonly change: PortChange; readonly device: VirtualSwitch }[],
   cause: unknown,
 ): Promise<void> {

@@ -5,14 +5,14 @@ import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator"
 import { openStore } from "@trunkline/store";
 import { expect, test } from "vitest";
 import { Service } from "../index.ts";
+import { StoredReadings } from "../knowledge/stored-readings.ts";
 import { replaced } from "../metrics/measured-ports.ts";
-import { StoredReadings } from "./last-readings.ts";
 import { fabricOf, worldOf } from "./linux-hosts.fixture.ts";
 
 const hosts = ["h1", "h2"];
 const port = (name: string, ...trunks: readonly number[]) => ({ name, vlans: { kind: "trunk", trunks } }) as const;
 
-const withSilentSwitch = (world: World): World =>
+const withSilentSwitch = (world: InformedWorld): InformedWorld =>
   replaced(world, {
     virtualSwitches: () =>
       world
@@ -67,7 +67,7 @@ test.each([
 
 test("the cables of a switch survive a restart while it is silent, until the switch is removed", async () => {
   const store = await openStore({ path: ":memory:", clock: new VirtualClock() });
-  const linksIn = async (world: World) => {
+  const linksIn = async (world: InformedWorld) => {
     const readings = new StoredReadings(world, store);
     await readings.load();
     const { links } = await fabricOf({}, world);
@@ -78,7 +78,9 @@ test("the cables of a switch survive a restart while it is silent, until the swi
   const links = await linksIn(worldOf({}));
   expect(links).not.toEqual([]);
   const silent = { name: "sw", status: async () => ({ name: "sw", state: "silent", answer: null }) };
-  expect(await linksIn({ ...worldOf({}), physicalSwitches: () => [silent] } as unknown as World)).toEqual(links);
+  expect(await linksIn({ ...worldOf({}), physicalSwitches: () => [silent] } as unknown as InformedWorld)).toEqual(
+    links,
+  );
   await linksIn(worldOf({ hasSwitch: false }));
   expect((await store.intents.deviceReadings()).map(({ device }) => device)).toEqual(["kvm1", "kvm2"]);
   await store.close();

@@ -134,14 +134,15 @@ function switchOf({ vlans: changed, macs = [], failing }: Setup): SwitchStatus {
   } as unknown as SwitchStatus;
 }
 
-export function worldOf(setup: Setup): World {
+export function worldOf(setup: Setup): InformedWorld {
   return {
     inventory,
     virtualSwitches: () => [],
     physicalSwitches: () => (setup.hasSwitch === false ? [] : [{ name: "sw", status: async () => switchOf(setup) }]),
     ...shellPorts((host) => shellOf(host, setup)),
     hypervisor: () => ({ networks: async () => [] }),
-  } as unknown as World;
+    knowledge: new Knowledge(new VirtualClock()),
+  } as unknown as InformedWorld;
 }
 
 const vm = (name: string, bridgeName: string, ...vlans: readonly number[]): VmDescription => {

@@ -17,7 +17,7 @@ export async function vlansOf(world: InformedWorld, host: HostName, signal: Abor
   return reachedVlans(await fabricAround(world, host, signal), world, host);
 }
 
-export function reachedVlans(fabric: Fabric, world: InformedWorld, host: HostName): readonly number[] {
+export function reachedVlans(fabric: Fabric, world: World, host: HostName): readonly number[] {
   const own = ownVlans(fabric, host) ?? new Set();
   return statesOf(fabric, world, host, [...vlansOfOthers(fabric, world, host), ...own])
     .filter(({ vlan, state }) => state === "connected" || (state !== "cut-off" && own.has(vlan)))
@@ -25,7 +25,7 @@ export function reachedVlans(fabric: Fabric, world: InformedWorld, host: HostNam
 }
 
 /** Judges the VLANs that other hosts use first, because the number of searches is limited. */
-function statesOf(fabric: Fabric, world: InformedWorld, host: HostName, vlans: readonly number[]) {
+function statesOf(fabric: Fabric, world: World, host: HostName, vlans: readonly number[]) {
   const judged = new Set([...new Set([...vlansOfOthers(fabric, world, host), ...vlans])].slice(0, limits.vlansChecked));
   const stateOf = (vlan: number) => {
     if (!judged.has(vlan)) return "unknown";
@@ -75,7 +75,7 @@ export async function networkProblem(
 
 export function missingVlans(
   fabric: Fabric,
-  world: InformedWorld,
+  world: World,
   host: HostName,
   vlans: readonly number[],
 ): readonly number[] {
@@ -100,7 +100,7 @@ export async function fabricAround(
 }
 
 /** Returns the VLANs in which other hosts have a VM or a migration interface. */
-function vlansOfOthers({ devices, links }: Fabric, { inventory }: InformedWorld, host: HostName): ReadonlySet<number> {
+function vlansOfOthers({ devices, links }: Fabric, { inventory }: World, host: HostName): ReadonlySet<number> {
   const uplinks = new Set(links.flatMap(({ a, b }) => [a, b]).map(({ device, port }) => `${device} ${port}`));
   const used = new Set<number>();
   const add = (vlan: number, device: string): void => {

@@ -53,7 +53,7 @@ import type {
   StandbyPreview,
   SwitchStatus,
   TrafficStatus,
-  Verdict,
+  StatusVerdict,
   VmAudit,
   VmId,
   VmObservation,
@@ -78,7 +78,7 @@ export interface FabricAnswer {
 }
 
 export interface NetworkHealth {
-  readonly verdict: Verdict;
+  readonly verdict: StatusVerdict;
   readonly findings: readonly Finding[];
   /** Absent if the network could not be read. */
   readonly index?: FabricIndex;

@@ -15,7 +15,7 @@ async function healthOf(vlans: NonNullable<Setup["vlans"]>, before: HostHealth |
       networks: async () => [],
     }),
     software: () => ({ bootId: async () => "1", rebootReasons: async () => [], system: async () => ({}) }),
-  } as unknown as World;
+  } as unknown as InformedWorld;
   return await readHealth(world, hostName("kvm2"), before, new AbortController().signal);
 }
 

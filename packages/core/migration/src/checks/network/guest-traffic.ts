@@ -1,14 +1,12 @@
 /** Checks what the VM's definition does not show: VLANs that the guest tags itself, and the size of its frames. */
 import { indexFabric } from "@trunkline/fabric";
-import type { CheckResult, VmNic } from "@trunkline/model";
+import type { CheckOutcome, CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { standardMtu } from "./nic-facts.ts";
 import type { GuestTraffic, GuestVlan } from "./nic-facts.ts";
 import { switchPortText } from "./vlan-packet-test.ts";
 import { vlanResults } from "./vlan-trunked.ts";
 import { vlansOfNic } from "./vlan-uplinks.ts";
-
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export function guestTrafficPasses(facts: MoveFacts): readonly CheckResult[] {
   return facts.vm.nics.flatMap((nic) => {
@@ -32,13 +30,13 @@ export function guestTrafficPasses(facts: MoveFacts): readonly CheckResult[] {
   });
 }
 
-const unobserved = ({ vm, source }: MoveFacts, why: string): Verdict => ({
+const unobserved = ({ vm, source }: MoveFacts, why: string): CheckOutcome => ({
   severity: "unknown",
   message: `it is unknown whether ${vm.name} tags VLANs itself: ${why}`,
   fix: `install tcpdump on ${source}, and give the login root or sudo`,
 });
 
-function vlanVerdict(facts: MoveFacts, nic: VmNic, found: GuestVlan, port: () => string): Verdict {
+function vlanVerdict(facts: MoveFacts, nic: VmNic, found: GuestVlan, port: () => string): CheckOutcome {
   const { vm, source, target } = facts;
   const { vlan, arrives, droppedAt, worksOnSource } = found;
   const tags = `${vm.name} tags VLAN ${vlan} itself`;
@@ -85,7 +83,7 @@ function sizeVerdicts(
   { mtu }: VmNic,
   { fullSize }: GuestTraffic,
   port: () => string,
-): readonly Verdict[] {
+): readonly CheckOutcome[] {
   if (fullSize === undefined) return [];
   const { bytes, arrives, worksOnSource } = fullSize;
   const [packets, hosts] = [`packets of ${bytes} bytes`, `between ${source} and ${target}`];

@@ -3,12 +3,10 @@
  * directions are proven on every cable. A missing broadcast proves a gap only if it was seen leaving the source.
  */
 import { indexFabric } from "@trunkline/fabric";
-import type { CheckResult } from "@trunkline/model";
+import type { CheckOutcome, CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { heldText } from "../held-blocks.ts";
 import type { VlanProof } from "./nic-facts.ts";
-
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult {
   const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` } as const;
@@ -25,7 +23,7 @@ export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult 
   return { ...about, severity: "unknown", message };
 }
 
-function afterArrival(facts: MoveFacts, proof: VlanProof): Verdict {
+function afterArrival(facts: MoveFacts, proof: VlanProof): CheckOutcome {
   const { vm, source, target } = facts;
   const { bridge, uplink = "the uplink", speaker = vm.name, returns = [], untested, whyUnread } = proof;
   const network = networkText(proof);
@@ -77,7 +75,7 @@ function afterArrival(facts: MoveFacts, proof: VlanProof): Verdict {
   return { severity: "pass", message: `${arrival}${back}: ${network} is carried on the whole path` };
 }
 
-function afterSilence(facts: MoveFacts, proof: VlanProof): Verdict {
+function afterSilence(facts: MoveFacts, proof: VlanProof): CheckOutcome {
   const { vm, source, target } = facts;
   const { bridge, uplink = "the uplink", speaker = vm.name, hasLeft, hearsOthers, strayVlan, whyUnread } = proof;
   const network = networkText(proof);

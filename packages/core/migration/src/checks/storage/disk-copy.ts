@@ -1,5 +1,5 @@
 import { commandLine, countText } from "@trunkline/model";
-import type { CheckResult, DiskCopy } from "@trunkline/model";
+import type { CheckOutcome, CheckResult, DiskCopy } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import type { DiskRoom, LocalDisk, ImageIdentity } from "./storage-facts.ts";
 import { whyNotWritable } from "./target-image.ts";
@@ -56,7 +56,10 @@ export function disksNotShared(facts: MoveFacts): readonly CheckResult[] {
   });
 }
 
-function whyShared({ vm, source, target }: MoveFacts, { target: name, path, users }: LocalDisk): Verdict | undefined {
+function whyShared(
+  { vm, source, target }: MoveFacts,
+  { target: name, path, users }: LocalDisk,
+): CheckOutcome | undefined {
   const fix = `put ${path} on storage that ${target} shares, then migrate ${vm.name} without --copy-storage`;
   if (vm.disks.some((disk) => disk.target === name && disk.isShareable === true))
     return block(
@@ -87,10 +90,9 @@ export function disksCopied(facts: MoveFacts): readonly CheckResult[] {
     }));
 }
 
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
-const block = (message: string, fix: string): Verdict => ({ severity: "block", message, fix });
+const block = (message: string, fix: string): CheckOutcome => ({ severity: "block", message, fix });
 
-function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
+function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
   const { target, source, vm } = facts;
   const { path, size, room } = disk;
   const found = foundOnTarget(facts, disk.target);
@@ -126,7 +128,7 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
 /** Smaller holes are the normal slack of a qcow2 image. */
 const notableHoleBytes = 256 * 2 ** 20;
 
-function withHoles({ vm, source }: MoveFacts, { holeBytes = 0 }: LocalDisk, verdict: Verdict): Verdict {
+function withHoles({ vm, source }: MoveFacts, { holeBytes = 0 }: LocalDisk, verdict: CheckOutcome): CheckOutcome {
   if (holeBytes < notableHoleBytes) return verdict;
   return {
     severity: verdict.severity === "block" ? "block" : "warn",
@@ -157,7 +159,7 @@ function placeFor(
   { path, existing }: LocalDisk,
   found: ImageIdentity,
   { hasFile }: DiskRoom,
-): Verdict | undefined {
+): CheckOutcome | undefined {
   const isThere = found.kind !== "absent" || hasFile;
   if (storage?.copy === "full" && isThere)
     return block(
@@ -184,7 +186,12 @@ type Size = Extract<LocalDisk["size"], { known: true }>["value"];
  * All disks for one file system must fit together: the disks of this VM, and the rest of those that other moves copy
  * there.
  */
-function roomIn(facts: MoveFacts, path: string, size: Size, { pool, fileSystem, availableBytes }: DiskRoom): Verdict {
+function roomIn(
+  facts: MoveFacts,
+  path: string,
+  size: Size,
+  { pool, fileSystem, availableBytes }: DiskRoom,
+): CheckOutcome {
   const { target, source, storage } = facts;
   const others = copiedDisks(facts).flatMap((disk) => {
     const isThere = disk.path !== path && disk.room.known && disk.room.value?.fileSystem === fileSystem;

@@ -4,7 +4,7 @@ import { foundOnTarget, howToCompare, copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "../facts.ts";
 import type { DiskProof, LayerProof } from "./storage-facts.ts";
 
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix"> & { readonly rule?: CheckRule };
+type DiskOutcome = Pick<CheckResult, "severity" | "message" | "fix"> & { readonly rule?: CheckRule };
 
 export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
   const copied = new Set(copiedDisks(facts).map(({ target }) => target));
@@ -19,7 +19,7 @@ export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
     const below = layers.flatMap((layer, at) => verdictOnLayer(facts, disk, layer, disk.backingChain?.[at]) ?? []);
     const own = isCopied ? [] : [verdictOn(facts, disk, disk.backing, proof)];
     const isMedium = disk.device === "cdrom" || disk.device === "floppy";
-    const usualRule = ({ severity }: Verdict): CheckRule =>
+    const usualRule = ({ severity }: DiskOutcome): CheckRule =>
       isMedium && severity === "block" ? "host-local-backing" : "disk-reachable";
     return [...own, ...below].map((verdict) => ({
       subject,
@@ -34,7 +34,7 @@ function verdictOn(
   disk: VmDisk,
   backing: Exclude<DiskBacking, { kind: "empty" }>,
   proof: DiskProof | undefined,
-): Verdict {
+): DiskOutcome {
   const { target, source, vm } = facts;
   const what = backingText(backing);
   const found = foundOnTarget(facts, disk.target);
@@ -133,7 +133,7 @@ function verdictOnLayer(
   disk: VmDisk,
   { image, found }: LayerProof,
   backing: DiskBacking | undefined,
-): Verdict | undefined {
+): DiskOutcome | undefined {
   const what = `${disk.target} uses the backing file ${image}`;
   if (found.kind === "same" || found.kind === "copy") return undefined;
   if (found.kind === "unknown" && backing !== undefined && isResolvedByHost(backing))

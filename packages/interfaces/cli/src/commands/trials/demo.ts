@@ -161,5 +161,5 @@ function proofText(move: DemoMove, records: number, pages: number): Lines {
       message: `${pages} pages verified inside the guest, ${move.memoryErrors} wrong`,
     },
   ] as const;
-  return checkLines(results, true);
+  return results.map(findingLines);
 }

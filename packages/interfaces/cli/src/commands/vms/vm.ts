@@ -1,14 +1,15 @@
-import type { Command } from "commander";
-import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
 import {
   TrunklineError,
   commandLine,
   isInStandby,
   storageLockOf,
+  unknownsText,
   vmsNamed,
   withoutMigrationCopies,
 } from "@trunkline/model";
-import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement, VmTraffic } from "@trunkline/model";
+import type { Slowdown, Snapshot, VmDetails, VmId, VmObservation, VmPlacement, VmTraffic } from "@trunkline/model";
+import type { Command } from "commander";
+import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
 import { withClient } from "../../access/open-client.ts";
 import type { Access } from "../../access/open-client.ts";
 import { freshSnapshot } from "../../access/fresh-snapshot.ts";

@@ -1,9 +1,9 @@
 import type { FabricIndex } from "@trunkline/fabric";
-import type { Verdict } from "@trunkline/model";
+import type { StatusVerdict } from "@trunkline/model";
 
 export interface PartProps {
   readonly index: FabricIndex;
-  readonly verdict: Verdict;
+  readonly verdict: StatusVerdict;
   /** True if every device could be read. */
   readonly isComplete: boolean;
 }

@@ -1,5 +1,5 @@
 import { Alert } from "@patternfly/react-core";
-import type { EvacuationPlan, HostName, PlannedMove, Verdict } from "@trunkline/model";
+import type { EvacuationPlan, HostName, PlannedMove, StatusVerdict } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { CheckList } from "../../controls/check-list.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -53,7 +53,7 @@ export function EvacuationPreview({ host, revision }: EvacuationPreviewProps) {
   );
 }
 
-function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly verdict: Verdict | undefined }) {
+function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly verdict: StatusVerdict | undefined }) {
   if (verdict === undefined || verdict.state === "good") return null;
   const isBad = verdict.state === "bad";
   const title = isBad ? "Too little memory for a failover" : "The memory for a failover was not checked";

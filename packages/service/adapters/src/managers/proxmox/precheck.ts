@@ -12,7 +12,7 @@ import type { ProxmoxApi } from "./api.ts";
 import { clusterState } from "./cluster-state.ts";
 import { migrationGrant } from "./rights.ts";
 
-interface Verdict {
+interface PrecheckOutcome {
   readonly rule?: string;
   readonly severity: Severity;
   readonly message: string;
@@ -24,7 +24,7 @@ export async function precheck(
   move: ManagedMove,
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
-  const verdicts: Verdict[] = [];
+  const verdicts: PrecheckOutcome[] = [];
   try {
     verdicts.push(...(await nodeVerdicts(api, move, signal)));
     if (verdicts.length === 0) verdicts.push(...vmVerdicts(await askPreconditions(api, move, signal), move));
@@ -32,19 +32,19 @@ export async function precheck(
     if (!(error instanceof TrunklineError)) throw error;
     verdicts.push(verdictOfError(error, move, api.user));
   }
-  return verdicts.map((verdict) => ({ rule: "manager-check", subject: move.target, ...verdict }));
+  return verdicts.map((verdict) => ({ rule: "manager-check" as const, subject: move.target, ...verdict }));
 }
 
 export const askPreconditions = async (api: ProxmoxApi, { vm, source, target }: ManagedMove, signal: AbortSignal) =>
   await api.get(`${vmPath(source, vm)}/migrate`, preconditions, signal, { target });
 
-const block = (message: string, fix: string): Verdict => ({ severity: "block", message, fix });
+const block = (message: string, fix: string): PrecheckOutcome => ({ severity: "block", message, fix });
 
 async function nodeVerdicts(
   api: ProxmoxApi,
   { source, target }: ManagedMove,
   signal: AbortSignal,
-): Promise<readonly Verdict[]> {
+): Promise<readonly PrecheckOutcome[]> {
   const { nodes, silent } = await clusterState(api, signal);
   if (nodes.every(({ name }) => name !== target))
     return [block(`${target} is not a node of the cluster`, "choose another host")];
@@ -70,10 +70,10 @@ export function uncheckedPartners(answer: Preconditions, { partners = [] }: Mana
     : `the HA manager would also move ${unchecked.join(", ")}, which the last reading of its rules did not show`;
 }
 
-function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly Verdict[] {
+function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly PrecheckOutcome[] {
   const { source, target, copiesDisks } = move;
-  const verdicts: Verdict[] = [];
-  const add = (names: readonly string[] | undefined, verdictOf: (list: string) => Verdict): void => {
+  const verdicts: PrecheckOutcome[] = [];
+  const add = (names: readonly string[] | undefined, verdictOf: (list: string) => PrecheckOutcome): void => {
     if (names !== undefined && names.length > 0) verdicts.push(verdictOf(names.join(", ")));
   };
   // Allowed nodes are in this list too, with no reasons.
@@ -132,8 +132,8 @@ function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly Verdict[
   ];
 }
 
-function verdictOfError(error: TrunklineError, { vm, source }: ManagedMove, user: string): Verdict {
-  const unknown = (why: string, fix: string): Verdict => ({
+function verdictOfError(error: TrunklineError, { vm, source }: ManagedMove, user: string): PrecheckOutcome {
+  const unknown = (why: string, fix: string): PrecheckOutcome => ({
     severity: "unknown",
     message: `Proxmox VE has not checked storage and devices: ${why}`,
     fix,

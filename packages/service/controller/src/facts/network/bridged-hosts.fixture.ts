@@ -30,7 +30,7 @@ export const on = (machine: string, script: string): string =>
   execFileSync("ip", ["netns", "exec", namespaceOf(machine), "sh", "-ec", script], { encoding: "utf8" });
 
 export class BridgedHosts {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly cache: VlanProofCache;
   /** Hosts whose commands fail. */
   readonly withoutShell = new Set<string>();
@@ -73,7 +73,8 @@ export class BridgedHosts {
         guestVlans: async () => [{ mac: guestMac, vlans: this.registered }],
         announce: async () => await this.send("guest", {}),
       }),
-    } as unknown as World;
+      knowledge: new Knowledge(new VirtualClock()),
+    } as unknown as InformedWorld;
     this.cache = new VlanProofCache(this.world);
   }
 

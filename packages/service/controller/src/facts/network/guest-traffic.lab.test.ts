@@ -4,7 +4,8 @@ import { hostName } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import { describe, expect, test } from "vitest";
-import { holdBlocks } from "../../moves/hold-blocks.ts";
+import { withKnowledge } from "../../knowledge/knowledge.ts";
+import { holdBlocks, liftBlocks } from "../../moves/hold-blocks.ts";
 import { followAddresses } from "../../moves/verify/guest-addresses.ts";
 import { lostFrames } from "../../moves/verify/lost-frames.ts";
 import { BridgedHosts, guestMac, objectionsTo, on } from "./bridged-hosts.fixture.ts";
@@ -121,18 +122,19 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
   test("stay blocked without the target's shell, until a reading or a person lifts the block", async () => {
     const hosts = new BridgedHosts();
     const stored: JournalMove[] = [];
-    const memory = { world: hosts.world, journal: { pageMoves: async () => stored }, blocks: hosts.cache.blocks };
+    const memory = { world: hosts.world, journal: { pageMoves: async () => stored } };
     const blocks = async (hasShell: boolean, accepted?: readonly string[]): Promise<readonly CheckResult[]> => {
       hosts.withoutShell[hasShell ? "delete" : "add"]("h2");
       const facts = await hosts.facts();
-      const all = checkMove(facts, await holdBlocks(memory, facts, checkMove(facts), accepted));
+      const all = checkMove(facts, await holdBlocks(memory, "migration", facts, checkMove(facts)));
+      liftBlocks(memory.world, { vm: facts.vm.id, target: hostName("h2"), accept: accepted });
       return all.filter(({ severity }) => severity === "block");
     };
     const blocked = [{ rule: "same-network" }];
     on("h2", "ip link set eth0 nomaster");
     const checks = await blocks(true);
     // A new process has the stored readings.
-    memory.blocks.clear();
+    memory.world.knowledge.blocks.clear();
     expect([checks, await blocks(false), await blocks(false, ["same-network"])]).toMatchObject([
       blocked,
       blocked,
@@ -140,8 +142,7 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     ]);
     expect(await blocks(false)).toEqual([]);
     // Without stored readings, the journal has the refusal.
-    memory.world = { ...hosts.world };
-    memory.blocks.clear();
+    memory.world = withKnowledge(hosts.world);
     stored.push({ changedAt: "2026-12-21T12:00:00Z", report: { target: "h2", checks } } as JournalMove);
     expect(await blocks(false)).toMatchObject(blocked);
     on("h2", "ip link set eth0 master br0");

@@ -20,17 +20,18 @@ const host = (name: typeof h1, last: number) => ({
 const inventory: Inventory = { hosts: [host(h1, 1), host(h2, 2)], switches: [], links: [], probes: [], services: [] };
 
 type Run = (command: readonly string[]) => Promise<{ status: number; stdout: string; stderr: string }>;
-const worldOf = (declared: Inventory, runOn: (host: string) => Run): World =>
+const worldOf = (declared: Inventory, runOn: (host: string) => Run): InformedWorld =>
   ({
     inventory: declared,
     clock: { nowMs: () => 0 },
     ...shellPorts((host: string) => ({
       run: async (command: readonly string[]) => await runOn(host)(command[0] === "env" ? command.slice(2) : command),
     })),
-  }) as unknown as World;
+    knowledge: new Knowledge(new VirtualClock()),
+  }) as unknown as InformedWorld;
 
 /** A world in which these addresses answer a ping, each with its round-trip time in milliseconds. */
-const worldWith = (reached: Readonly<Record<string, number>>): World => {
+const worldWith = (reached: Readonly<Record<string, number>>): InformedWorld => {
   const run = async ([command, ...args]: readonly string[]) => {
     if (command === "timeout") return { status: 124, stdout: "", stderr: "" };
     const ms = reached[args.at(-1) ?? ""];

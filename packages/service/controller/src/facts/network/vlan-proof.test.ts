@@ -34,7 +34,12 @@ async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
   const unread = unknown("not part of this test");
   const question = questionOf(network);
   const switches = wiring.isSwitchRead === true ? [{ name: "sw", status: async () => network.switchStatus }] : [];
-  const world = { ...network.world, virtualSwitches: () => [], physicalSwitches: () => switches } as unknown as World;
+  const world = {
+    ...network.world,
+    virtualSwitches: () => [],
+    physicalSwitches: () => switches,
+    knowledge: new Knowledge(new VirtualClock()),
+  } as unknown as InformedWorld;
   const fabric = fabricNow({
     document: undefined,
     inventory: world.inventory,

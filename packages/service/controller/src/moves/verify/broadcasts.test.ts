@@ -47,7 +47,7 @@ async function resultAfter(before: VlanProof["isHeard"], isCarried: boolean) {
     }),
   };
   const facts: Pick<MoveFacts, "vlanProofs"> = { vlanProofs: [{ mac, bridge: "br-vm", isHeard: before }] };
-  const results = await broadcastsReceived(world, request, facts, never);
+  const results = await broadcastsReceived(withKnowledge(world), request, facts, never);
   return results.map(({ hasArrived }) => hasArrived);
 }
 

@@ -63,7 +63,7 @@ async function verify(places: readonly Place[], addresses = ["10.0.30.60"], more
     }),
   };
   const never = new AbortController().signal;
-  const verification = await startVerification(world, judged, never);
+  const verification = await startVerification(withKnowledge(world), judged, never);
   await new Promise((resolve) => setTimeout(resolve, 5));
   verification.guestResumed();
   phase = 1;
