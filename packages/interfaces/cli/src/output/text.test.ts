@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
+import type { CheckRule, MoveReport } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { hostName, moveId } from "@trunkline/model";
-import type { MoveReport } from "@trunkline/model";
 import { checkLines, readyText, reportText } from "./text.ts";
 import { terminalText } from "./lines.ts";
 
@@ -122,7 +122,7 @@ describe("the text of checks", () => {
 });
 
 it("the messages of checks begin in one column, even after a long name", () => {
-  const checks = ["snapshots", "identity-collision"].map(
+  const checks = (["snapshots", "identity-collision"] as const).map(
     (rule) => ({ rule, severity: "pass", subject: "vm1", message: "fine" }) as const,
   );
   const lines = stripVTControlCharacters(terminalText(checkLines(checks, true))).split("\n");

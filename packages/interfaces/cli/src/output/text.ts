@@ -3,6 +3,7 @@ import { commandLine, countText, isBlocked, transportText, unknownChecksText, un
 import type {
   Accuracy,
   CheaperTime,
+  CheckOutcome,
   CheckResult,
   MoveReport,
   NetworkReport,

@@ -1,5 +1,5 @@
+import type { CheckResult, CheckRule } from "@trunkline/model";
 import { expect, it } from "vitest";
-import type { CheckResult } from "@trunkline/model";
 import { groupWarnings } from "./group-warnings.ts";
 
 const warning = (rule: CheckRule, subject: string, severity: CheckResult["severity"] = "warn"): CheckResult => ({

@@ -2,7 +2,11 @@ import { expect, it } from "vitest";
 import type { CheckResult, MoveReport } from "@trunkline/model";
 import { isOutOfReach, verdictOf } from "./verdict.ts";
 
-const check = (severity: CheckResult["severity"], message: string, rule = "network-impact"): CheckResult => ({
+const check = (
+  severity: CheckResult["severity"],
+  message: string,
+  rule: CheckRule = "trombone-egress",
+): CheckResult => ({
   rule,
   severity,
   subject: "web-01",

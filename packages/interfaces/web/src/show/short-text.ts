@@ -1,4 +1,3 @@
-import type { CheckResult } from "@trunkline/model";
 import { gibibytes } from "./units.ts";
 
 const checkTexts: Readonly<Record<string, string>> = {

@@ -5,6 +5,7 @@ import type { HostSpec } from "@trunkline/simulator";
 import { markRestored } from "@trunkline/store";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
 import type { Service } from "../index.ts";
+import { withKnowledge } from "../knowledge/knowledge.ts";
 import { never, phasesOf, web1 } from "./failover.fixture.ts";
 import { LastSeenTracker } from "./last-seen-tracker.ts";
 import { whyNotRestart } from "./start-elsewhere.ts";

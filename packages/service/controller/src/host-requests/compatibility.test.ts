@@ -1,5 +1,5 @@
+import type { CheckResult, CheckRule, Severity } from "@trunkline/model";
 import { expect, test } from "vitest";
-import type { CheckResult, Severity } from "@trunkline/model";
 import { obstaclesOf } from "./compatibility.ts";
 
 const check = (rule: CheckRule, severity: Severity, subject: string): CheckResult => ({

@@ -1,11 +1,13 @@
+import { VirtualClock } from "@trunkline/simulator";
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { HostName, WitnessRoute } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { device } from "../../../adapters/src/host/network/host-network.fixture.ts";
 import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import type { ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 import { networkOfHost } from "../discovery/known-networks.ts";
+import { Knowledge } from "../knowledge/knowledge.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { judgePings, pingFromPeers } from "./ping-from-peers.ts";
 
 const never = new AbortController().signal;

@@ -1,5 +1,6 @@
 import type { ReadSnapshot } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
+import { withKnowledge } from "../knowledge/knowledge.ts";
 import { runStateMachine } from "./copy/run-state-machine.ts";
 import type { MoveRun } from "./copy/run-state-machine.ts";
 import { scriptedWorld } from "./scripted-world.fixture.ts";

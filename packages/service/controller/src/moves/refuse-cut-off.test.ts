@@ -1,8 +1,11 @@
+import { VirtualClock } from "@trunkline/simulator";
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { MoveReport, Snapshot } from "@trunkline/model";
-import type { JournalMove, World } from "@trunkline/ports";
+import type { JournalMove } from "@trunkline/ports";
 import { JumpingClock } from "../facts/network/vlan-network.fixture.ts";
+import { Knowledge } from "../knowledge/knowledge.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { CutOffVms } from "./cut-off-vms.ts";
 import type { CorrectedJournal } from "./cut-off-vms.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";

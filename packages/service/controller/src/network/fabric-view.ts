@@ -6,12 +6,12 @@
  * - Either all changes of a request apply or none. After an error, earlier changes are undone. The error names those
  *   that could not be undone.
  */
+import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import { hasTrafficRoutes } from "@trunkline/scheduler";
 import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
-import type { ServiceLog, VirtualSwitch } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type {
   ClusterPlane,

@@ -1,10 +1,10 @@
 import { hostName } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import { expect, test } from "vitest";
 import { Service } from "../index.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { StoredReadings } from "../knowledge/stored-readings.ts";
 import { replaced } from "../metrics/measured-ports.ts";
 import { fabricOf, worldOf } from "./linux-hosts.fixture.ts";
@@ -12,7 +12,7 @@ import { fabricOf, worldOf } from "./linux-hosts.fixture.ts";
 const hosts = ["h1", "h2"];
 const port = (name: string, ...trunks: readonly number[]) => ({ name, vlans: { kind: "trunk", trunks } }) as const;
 
-const withSilentSwitch = (world: InformedWorld): InformedWorld =>
+const withSilentSwitch = (world: World): World =>
   replaced(world, {
     virtualSwitches: () =>
       world

@@ -174,7 +174,7 @@ it.each([
 ] as const)("a gap at %s holds while %s fails, until a newer reading disproves it", async (port, failing) => {
   const world = worldOf({});
   const verdictsWith = async (setup: Setup) =>
-    checkMoves(indexFabric(await fabricOf(setup, Object.assign(world, worldOf(setup)))), [
+    checkMoves(indexFabric(await fabricOf(setup, { ...worldOf(setup), knowledge: world.knowledge })), [
       { endpoint: "web1", target: "kvm2" },
     ])
       .filter(({ rule }) => rule === "vlan-path")

@@ -5,9 +5,11 @@
 import type { Fabric } from "@trunkline/fabric";
 import { hostName } from "@trunkline/model";
 import type { Inventory, LearnedMac, SwitchStatus, VmDescription, VmNic } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import { VirtualClock } from "@trunkline/simulator";
 import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import type { HostShell } from "../../../adapters/src/shell/host-shell.ts";
+import { Knowledge } from "../knowledge/knowledge.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";

@@ -2,6 +2,7 @@
 import { indexFabric, listed, nicState, tagSent } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import type { HostHealth, HostName } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { StartedReading } from "./host-bridges.ts";
 import { fabricNow } from "./fabric-now.ts";

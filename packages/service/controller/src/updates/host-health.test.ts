@@ -1,7 +1,7 @@
 import { hostName } from "@trunkline/model";
 import type { HostHealth } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { expect, it } from "vitest";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { worldOf } from "../network/linux-hosts.fixture.ts";
 import type { Setup } from "../network/linux-hosts.fixture.ts";
 import { readHealth } from "./host-health.ts";

@@ -153,3 +153,13 @@ it("a VM cannot be powered off while its migration waits or runs", async () => {
     await expect(act("vm1", "power-off")).rejects.toMatchObject({ code: "vm.busy" });
   });
 });
+
+it("a stopped VM with snapshots starts on another host, which then has the snapshots", async () => {
+  await play([vm("vm1", { isStopped: true, persistent: true, snapshots: 2 })], async ({ cluster, service, act }) => {
+    const { id } = cluster.vm("vm1");
+    await service.vms.setAutostart(id, true, "ann", never);
+    expect(await act("vm1", "start", "h2")).toMatchObject({ host: "h2", power: "running" });
+    expect(await service.vms.details(id, never)).toMatchObject({ host: "h2", snapshotCount: 2, isAutostarted: true });
+    expect(cluster.host("h1").definitions.has(id)).toBe(false);
+  });
+});

@@ -84,7 +84,7 @@ const networkCases = (): readonly CheckCase[] => [
   ["network-present", "its port group is missing", inNetwork(lan(), lan({ portGroups: [] })), "block"],
   ["bridge-present", "the bridge of the network is missing", inNetwork(lan(), lan({ bridge: "br7" })), "block"],
   ["same-network", "bridged on the source, NAT on the target", inNetwork(lan(), nat), "block"],
-  ["same-network", "a port group with another VLAN", inNetwork(lan(), lan({ portGroups: [group(20)] })), "warn"],
+  ["same-network", "a port group with another VLAN", inNetwork(lan(), lan({ portGroups: [group(20)] })), "block"],
   [
     "same-network",
     "routed on both hosts, with and without firewall rules",

@@ -12,7 +12,7 @@ import type { GlobalOptions } from "../../context.ts";
 import { requestAndFollow } from "../../follow/follow-move.ts";
 import { note, printText } from "../../output/print.ts";
 import { progressPrinter } from "../../output/progress.ts";
-import { checkLines, reportText } from "../../output/text.ts";
+import { findingLines, reportText } from "../../output/text.ts";
 import type { Lines } from "../../output/lines.ts";
 
 export interface DemoMove {

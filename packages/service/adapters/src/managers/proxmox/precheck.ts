@@ -13,7 +13,7 @@ import { clusterState } from "./cluster-state.ts";
 import { migrationGrant } from "./rights.ts";
 
 interface PrecheckOutcome {
-  readonly rule?: string;
+  readonly rule?: CheckRule;
   readonly severity: Severity;
   readonly message: string;
   readonly fix?: string;
@@ -32,7 +32,7 @@ export async function precheck(
     if (!(error instanceof TrunklineError)) throw error;
     verdicts.push(verdictOfError(error, move, api.user));
   }
-  return verdicts.map((verdict) => ({ rule: "manager-check" as const, subject: move.target, ...verdict }));
+  return verdicts.map((verdict) => ({ rule: "manager-check", subject: move.target, ...verdict }));
 }
 
 export const askPreconditions = async (api: ProxmoxApi, { vm, source, target }: ManagedMove, signal: AbortSignal) =>

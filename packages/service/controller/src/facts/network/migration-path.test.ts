@@ -1,9 +1,11 @@
 import { hostName } from "@trunkline/model";
 import type { Inventory, MoveRequest } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
 import { emptyFabric } from "@trunkline/fabric";
+import { VirtualClock } from "@trunkline/simulator";
 import { describe, expect, test } from "vitest";
 import { shellPorts } from "../../../../adapters/src/host/shell-ports.ts";
+import { Knowledge } from "../../knowledge/knowledge.ts";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];

@@ -1,9 +1,11 @@
+import { VirtualClock } from "@trunkline/simulator";
 import { describe, expect, it } from "vitest";
 import { checkStart, known, networkImpact, unknown } from "@trunkline/migration";
 import type { MoveFacts, VlanProof } from "@trunkline/migration";
 import { vmId } from "@trunkline/model";
 import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import { Knowledge } from "../../knowledge/knowledge.ts";
+import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { fabricNow } from "../../network/fabric-now.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { JumpingClock, VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";

@@ -5,6 +5,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { shellPorts } from "../../../../adapters/src/host/shell-ports.ts";
 import type { HostShell } from "../../../../adapters/src/shell/host-shell.ts";
+import { withKnowledge } from "../../knowledge/knowledge.ts";
 import { scriptedWorld } from "../scripted-world.fixture.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
 import { judgeBroadcasts } from "./reach.ts";

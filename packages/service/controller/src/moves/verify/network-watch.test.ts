@@ -3,6 +3,7 @@ import { emptyFabric } from "@trunkline/fabric";
 import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { AddressWatch, VantagePoint, World } from "@trunkline/ports";
+import { withKnowledge } from "../../knowledge/knowledge.ts";
 import { scriptedWorld } from "../scripted-world.fixture.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { startVerification } from "./verification.ts";
