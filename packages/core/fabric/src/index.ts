@@ -69,7 +69,7 @@ export type * from "./observed/observation.ts";
 export * from "./path/flow-impact.ts";
 export * from "./path/flow-path.ts";
 export * from "./path/memory-path.ts";
-export { pathsOf } from "./load/paths.ts";
+export { budgetPaths, pathsOf } from "./load/paths.ts";
 export * from "./path/path-text.ts";
 export * from "./traffic-path.ts";
 export * from "./ports.ts";

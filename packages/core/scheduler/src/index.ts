@@ -86,3 +86,4 @@ export { isBlockedEverywhere } from "./evacuation/obstacle.ts";
 export { choiceText, provenFirst, worseText } from "./placement/choice.ts";
 export { hasTrafficRoutes, withFabric } from "./placement/traffic-costs.ts";
 export { areAllVmsKnown, withMatchingVms, withMissingVms } from "./rules/members.ts";
+export { slowDisksOf } from "./balance/slow-disks.ts";

@@ -7,7 +7,6 @@ import {
   flowImpact,
   indexFabric,
   linkEffects,
-  memoryPath,
   pathsOf,
   renderChanges,
   trafficIndex,
@@ -103,14 +102,14 @@ export const memoryTraffic = (fabric: Fabric, source: string, target: string): r
 /** The lowest known capacity on the path that the link loads assume for the memory. */
 export function memoryPathBps(fabric: Fabric, source: string, target: string): number | undefined {
   const index = indexFabric(fabric);
-  const capacities = crossingsOf(pathsOf(index).memoryPath(source, target)).flatMap(
+  const capacities = memoryLinks(index, source, target).flatMap(
     ({ link, from }) => index.linkFrom(link, from)?.capacityBps ?? [],
   );
   return capacities.length === 0 ? undefined : Math.min(...capacities);
 }
 
 const memoryLinks = (index: FabricIndex, source: string, target: string): readonly Crossing[] =>
-  crossingsOf(memoryPath(index, source, target));
+  crossingsOf(pathsOf(index).memoryPath(source, target));
 
 const withBytes = ({ link, from, to, share }: Crossing, bytes: number): LinkTraffic => ({
   link,

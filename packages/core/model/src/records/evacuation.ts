@@ -89,6 +89,10 @@ export const evacuationSchema = record("Evacuation", {
     .literal(true)
     .optional()
     .describe("The host is emptied for standby, so its VMs leave only if all of them can. Absent: no."),
+  previewed: z
+    .array(z.object({ vm: vmIdText, target: hostNameText }))
+    .optional()
+    .describe("The targets that the dry run has shown. A VM gets another one only if its own cannot take it."),
   lastChoices: z
     .array(hostNameText)
     .optional()

@@ -96,6 +96,7 @@ export const hostSchema = record("Host", {
   figures: hostFiguresSchema.nullable().describe("Last known values. null: the host has not answered yet."),
   maintenance: maintenanceStateSchema.describe("`entering`: the VMs are leaving the host. `in`: the host is empty."),
   manager: hostManagerSchema.optional(),
+  slowDisks: z.string().optional().describe("Set if disk requests take much longer here than on the other hosts."),
   containers: z
     .array(z.object({ key: z.string(), name: z.string(), power: powerStateSchema, memoryMiB: z.number() }))
     .optional()

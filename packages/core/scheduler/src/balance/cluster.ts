@@ -15,6 +15,8 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 
+import { hardwareOf } from "../placement/hardware.ts";
+import type { Hardware } from "../placement/hardware.ts";
 import { Rooms } from "../placement/rooms.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
@@ -25,21 +27,16 @@ import type { CountedRule } from "../rules/rule-counts.ts";
 import { sumOf } from "../sum-of.ts";
 import type { Bursts } from "./burst-risk.ts";
 import { Demand } from "./demand.ts";
-import { slowDisksOf } from "./slow-disks.ts";
 import { linksByHost, trafficOf, uplinksOf, withOwnTraffic } from "./uplinks.ts";
 import type { Traffic, Uplinks } from "./uplinks.ts";
 
-export interface BalanceHost {
+export interface BalanceHost extends Hardware {
   readonly name: HostName;
   /** Threads of the cluster's mean speed, like all threads in this file except reserved ones. */
   readonly threads: number;
   readonly memoryMiB: number;
   /** Memory that its VMs may be assigned, including overcommitment. */
   readonly assignableMiB: number;
-  /** Size of one NUMA node in the host's own threads; infinite if the host has only one node. */
-  readonly node: { readonly threads: number; readonly memoryMiB: number };
-  /** Why disks are slower here than on other hosts; null: they are not, or it is unknown. */
-  readonly slowDisks: string | null;
   /** CPU demand that cannot move: the host's own processes, VMs that stay, and VMs on their way to this host. */
   readonly fixedThreads: number;
   readonly fixedBurstThreads: number;
@@ -126,8 +123,6 @@ export interface ClusterInput {
   readonly automation?: BalanceAutomation;
   /** Absent: VMs are assumed to be steady. */
   readonly bursts?: Bursts;
-  /** Mean duration of the disk requests of the VMs on each host. */
-  readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   /** True: memory is spread evenly. Otherwise, only nearly full hosts are relieved. */
   readonly spreadMemory?: boolean;
 }
@@ -154,7 +149,6 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const movedFrom = grouped(vms, ({ host }) => host);
   const stayingOn = grouped(left, ({ vm }) => vm.host);
   const arrivingOn = arrivingByHost(arrivals, running, demand);
-  const slowDisks = slowDisksOf(input.diskWaitsMs ?? new Map());
   const memory = rooms.memory();
   const hosts = known.map((host, index) =>
     hostOf(host, context, {
@@ -164,7 +158,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
       leftMiB: memory.left(host.name),
       uplinks: uplinksOf(linksOn.get(host.name) ?? [], host.name),
       closed: rooms.closed(host.name)?.message ?? null,
-      slowDisks: slowDisks.get(host.name) ?? null,
+      ...hardwareOf(host),
     }),
   );
   const [threads, memoryMiB] = [sumOf(hosts, (host) => host.threads), sumOf(hosts, (host) => host.memoryMiB)];
@@ -271,7 +265,7 @@ function arrivingByHost(
   return grouped(arriving, ({ target }) => target);
 }
 
-interface HostParts extends Pick<BalanceHost, "closed" | "slowDisks"> {
+interface HostParts extends Pick<BalanceHost, "closed" | "node" | "slowDisks"> {
   readonly moved: readonly BalanceVm[];
   readonly staying: readonly VmObservation[];
   readonly arriving: readonly ArrivingVm[];
@@ -282,22 +276,21 @@ interface HostParts extends Pick<BalanceHost, "closed" | "slowDisks"> {
 function hostOf(
   host: HostObservation,
   { demand, weightOf, reservations }: Context,
-  { moved, staying, arriving, leftMiB, uplinks, closed, slowDisks }: HostParts,
+  { moved, staying, arriving, leftMiB, uplinks, closed, node, slowDisks }: HostParts,
 ): BalanceHost {
   const { name, figures } = host;
-  const { cpuThreads = 1, memoryMiB = 1, numaNodes = 1 } = figures ?? {};
+  const { memoryMiB = 1 } = figures ?? {};
   const threads = demand.capacityOf(host);
   const ofMoved = totalOf(moved);
   const stayingThreads = sumOf(staying, (vm) => demand.threadsOf(vm));
   const own = demand.ofHost(host, [...moved.map(({ vm }) => vm), ...staying]);
   const arrivingMiB = sumOf(arriving, (arrival) => arrival.memoryMiB);
-  const nodeShare = numaNodes > 1 ? 1 / numaNodes : Infinity;
   return {
     name,
     threads,
     memoryMiB: Math.max(1, memoryMiB),
     assignableMiB: figures === null ? 0 : memoryRoom(figures, 0).capacityMiB,
-    node: { threads: cpuThreads * nodeShare, memoryMiB: memoryMiB * nodeShare },
+    node,
     slowDisks,
     fixedThreads: own.threads + stayingThreads + sumOf(arriving, (arrival) => arrival.threads),
     fixedBurstThreads: sumOf(staying, (vm) => demand.burstThreadsOf(vm)),

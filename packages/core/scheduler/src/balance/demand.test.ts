@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { planBalance } from "./plan.fixture.ts";
 import type { BalanceInput } from "./plan.ts";
+import { slowDisksOf } from "./slow-disks.ts";
 
 const passes = { checks: [], predicted: predicted(1_000) };
 
@@ -57,12 +58,13 @@ describe("a VM of an overloaded host", () => {
   });
 
   it("avoids a host with slow disks, unless disks are slow everywhere", () => {
-    const waits = (...ms: readonly number[]) => ({
-      diskWaitsMs: new Map(ms.map((each, index) => [hostName(`h${index + 1}`), each])),
-    });
-    expect(targetsOf([h1, h2, h3], waits(2, 80, 3))).toEqual(["h3"]);
-    expect(targetsOf([h1, h2, h3], waits(70, 80, 60))).toEqual(["h2"]);
-    expect(planOf([h1, h2, h3], crowded, waits(2, 80, 3)).hosts.map(({ slowDisks }) => slowDisks)).toEqual([
+    const waits = (...ms: readonly number[]) => {
+      const slow = slowDisksOf(new Map(ms.map((each, index) => [hostName(`h${index + 1}`), each])));
+      return [h1, h2, h3].map((one) => ({ ...one, slowDisks: slow.get(one.name) }));
+    };
+    expect(targetsOf(waits(2, 80, 3))).toEqual(["h3"]);
+    expect(targetsOf(waits(70, 80, 60))).toEqual(["h2"]);
+    expect(planOf(waits(2, 80, 3), crowded).hosts.map(({ slowDisks }) => slowDisks)).toEqual([
       undefined,
       "disk requests take 80 ms here, and 3.0 ms on a typical host",
       undefined,

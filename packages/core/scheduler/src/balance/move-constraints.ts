@@ -82,7 +82,6 @@ export class KnownConstraints implements MoveConstraints {
     return cost + this.targetCostOf(vm, host);
   }
 
-  /** The part of the cost that comes from the target's hardware, and not from the checks. */
   targetCostOf(vm: number, host: number): number {
     return this.#targetCost === undefined ? 0 : this.#targetCost(vm, host);
   }

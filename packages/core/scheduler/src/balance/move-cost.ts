@@ -2,8 +2,9 @@
  * Cost of a move in points of the score, to compare with its gain. A VM is slower while its memory is copied, and
  * stands still during the switch-over. The gain lasts for `horizonMs`. Pure.
  */
+import { hardwarePoints } from "../placement/hardware.ts";
 import type { MoveVerdict } from "../placement/place-vms.ts";
-import type { BalanceCluster, BalanceHost, BalanceVm } from "./cluster.ts";
+import type { BalanceCluster, BalanceHost } from "./cluster.ts";
 
 /**
  * Points out of 100 that a VM loses while its memory is copied, because pages are sent repeatedly and both hosts need
@@ -11,10 +12,6 @@ import type { BalanceCluster, BalanceHost, BalanceVm } from "./cluster.ts";
  */
 const copyPoints = 10;
 const pausePoints = 100;
-
-/** Penalty for a VM that fits into one NUMA node now, but not on the target, where half of its memory is remote. */
-const numaPoints = 15;
-const slowDisksPoints = 25;
 
 export function moveCost(
   { predicted: { totalMs, downtimeMs } }: Pick<MoveVerdict, "predicted">,
@@ -34,13 +31,6 @@ export function targetCostsOf({ hosts, vms }: BalanceCluster): ((vm: number, hos
     const source = hosts[vm?.host ?? host];
     const target = hosts[host];
     if (vm === undefined || source === undefined || target === undefined) return 0;
-    const isSplit = !fitsNode(vm, target) && fitsNode(vm, source);
-    const isSlower = target.slowDisks !== null && source.slowDisks === null;
-    return (isSplit ? numaPoints : 0) + (isSlower ? slowDisksPoints : 0);
+    return hardwarePoints([vm.vm, ...vm.others], source, target);
   };
-}
-
-function fitsNode({ vm, others }: BalanceVm, { node }: BalanceHost): boolean {
-  if (vm.vcpus > node.threads || vm.memoryMiB > node.memoryMiB) return false;
-  return others.every(({ vcpus, memoryMiB }) => vcpus <= node.threads && memoryMiB <= node.memoryMiB);
 }

@@ -43,7 +43,7 @@ it.each(["h2", "h3", "h4"])("a must rule chooses %s at every threshold if its lo
   const hosts = ["h1", "h2", "h3", "h4"].map((name) => host(name, 65_536, idle));
   const vms = ["h1", "h1", "h2", "h3", "h4"].map((name, at) => ({
     ...busy(`vm${at + 1} ${name} 2048`, 8),
-    cpuUsedRatio: name === best ? 0.295 : 0.3,
+    cpuUsedRatio: name === best ? 0.25 : 0.3,
   }));
   const ruled = { ...snapshot(hosts, vms), rules: [ruleOf("pair", "apart must 1,2")] };
   for (const threshold of [1, 2, 3, 4, 5] as const)

@@ -2,12 +2,13 @@
  * Score of the cluster for the search: points that all VMs lose by load and traffic, points for broken rules, and costs of moves. A
  * host's points are the weight of its VMs times its loss, so a move changes the points of only two hosts.
  */
+import { comfortMemoryRatio } from "../placement/ranking.ts";
 import { RuleCounts } from "../rules/rule-counts.ts";
 import type { Affinities, ScoreTable } from "../search/score-table.ts";
 import { BurstRisk } from "./burst-risk.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { add, columnsOf } from "./columns.ts";
-import { pointsLost, unevenPoints } from "./points-lost.ts";
+import { fullnessPoints, pointsLost, unevenPoints } from "./points-lost.ts";
 import { maxUplinkRatio } from "./uplinks.ts";
 import { TrafficPoints } from "./traffic-points.ts";
 import { hasManyHosts } from "../search/likely-targets.ts";
@@ -17,13 +18,21 @@ export interface MoveConstraints {
   /** The VM left this host recently, and returns only for a rule. */
   readonly isReturn: (vm: number, host: number) => boolean;
   readonly costOf: (vm: number, host: number) => number;
+  /** The part of the cost that comes from the target's hardware, and not from the checks. */
+  readonly targetCostOf: (vm: number, host: number) => number;
 }
 
-export const noConstraints: MoveConstraints = { isForbidden: () => false, isReturn: () => false, costOf: () => 0 };
+export const noConstraints: MoveConstraints = {
+  isForbidden: () => false,
+  isReturn: () => false,
+  costOf: () => 0,
+  targetCostOf: () => 0,
+};
 
 export class PressureTable implements ScoreTable {
   readonly vmCount: number;
   readonly hostCount: number;
+  readonly hosts: BalanceCluster["hosts"];
   readonly affinities: Affinities | undefined;
   readonly #hosts: Int32Array;
   readonly #origins: Int32Array;
@@ -69,6 +78,7 @@ export class PressureTable implements ScoreTable {
     const { places, vms, hosts, first, traffic } = columnsOf(cluster);
     this.vmCount = cluster.vms.length;
     this.hostCount = cluster.hosts.length;
+    this.hosts = cluster.hosts;
     this.#constraints = constraints;
     this.#origins = places;
     this.#hosts = places.slice();
@@ -173,7 +183,37 @@ export class PressureTable implements ScoreTable {
       return Infinity;
     const isForComfort = traffic < this.#removedTraffic || this.#meanMemoryRatio !== Infinity;
     if (isForComfort && (ruleChange > 0 || (ruleChange === 0 && this.#wouldCrowd(vm, target)))) return Infinity;
+    if (ruleChange === 0 && this.#isForTraffic(score, traffic - this.#removedTraffic) && this.#wouldFill(vm, target))
+      return Infinity;
     return score + ruleChange + this.#cost(vm, target);
+  }
+
+  /** The cost of a host by which every placement chooses, without that of the copy. `HostCosts` has the same terms. */
+  placementCost(vm: number, target: number): number {
+    const traffic = this.#traffic === undefined ? 0 : this.#traffic.atTarget(vm, target);
+    const rules = this.#rules.concerns(vm) ? this.#rules.changeBy(vm, target) : 0;
+    const load = this.#pointsWith(vm, target, 1) - (this.#points[target] ?? 0);
+    return load + traffic + rules + this.#constraints.targetCostOf(vm, target) + this.fullnessWith(vm, target);
+  }
+
+  fullnessWith(vm: number, target: number): number {
+    const cpuRatio = this.cpuRatioOf(target) + (this.#vmThreads[vm] ?? 0) / (this.#threads[target] ?? 1);
+    return fullnessPoints(cpuRatio, this.#takenRatio(target, this.#vmMemory[vm] ?? 0));
+  }
+
+  #takenRatio(host: number, moreMiB: number): number {
+    const leftMiB = Math.min(this.#capacityLeft[host] ?? 0, this.#freeLeft[host] ?? 0) - moreMiB;
+    return 1 - leftMiB / Math.max(1, this.hosts[host]?.assignableMiB ?? 1);
+  }
+
+  /** True if saved traffic is more than half of the gain. */
+  #isForTraffic(scoreAfter: number, trafficChange: number): boolean {
+    return trafficChange < 0 && 2 * trafficChange < scoreAfter - this.score();
+  }
+
+  #wouldFill(vm: number, target: number, leaving = -1): boolean {
+    const moreMiB = (this.#vmMemory[vm] ?? 0) - (leaving < 0 ? 0 : (this.#vmMemory[leaving] ?? 0));
+    return moreMiB > 0 && this.#takenRatio(target, moreMiB) > comfortMemoryRatio;
   }
 
   #wouldCrowd(vm: number, target: number, leaving = -1): boolean {
@@ -218,15 +258,18 @@ export class PressureTable implements ScoreTable {
       (ruleChange > 0 || this.#wouldCrowd(one, target, other) || this.#wouldCrowd(other, source, one))
     )
       return Infinity;
-    return (
+    const score =
       this.score() +
       ruleChange +
       trafficChange +
       costChange -
       ((this.#points[source] ?? 0) + (this.#points[target] ?? 0)) +
       this.#pointsWith(one, target, 1, other) +
-      this.#pointsWith(other, source, 1, one)
-    );
+      this.#pointsWith(other, source, 1, one);
+    const fills =
+      this.#isForTraffic(score, trafficChange) &&
+      (this.#wouldFill(one, target, other) || this.#wouldFill(other, source, one));
+    return fills ? Infinity : score;
   }
 
   /** Tries the swap and reverts it. @returns the change of the rule points; infinite if a must rule would be broken. */

@@ -5,6 +5,7 @@
  */
 import type { BalanceThreshold } from "@trunkline/model";
 import { limits } from "../limits.ts";
+import { byCost } from "../placement/ranking.ts";
 import { rulePoints } from "../rules/rule-counts.ts";
 import { improveByGain } from "../search/improve.ts";
 import { inOrder } from "../search/in-order.ts";
@@ -55,11 +56,38 @@ export function nextRound(newTable: () => PressureTable, goals: RoundGoals, befo
 
 function fromBeginning(newTable: () => PressureTable, { threshold, maxMoves }: RoundGoals): Round {
   const table = newTable();
-  const scoreBefore = table.score();
+  const [scoreBefore, origins] = [table.score(), placementOf(table)];
   const levels = improveByGain(table, { minGains, surely: threshold - 1, maxMoves });
   const lower = Array.from({ length: threshold - 1 }, () => levels.next().value ?? placementOf(table));
-  const { steps } = inOrder(newTable(), levels.next().value ?? placementOf(table));
+  const wanted = levels.next().value ?? placementOf(table);
+  const { steps } = inOrder(newTable(), withUsualTargets(newTable, origins, wanted, minGainByThreshold[threshold]));
   return { scoreBefore, steps, lower, higher: () => [...levels] };
+}
+
+/**
+ * The search decides which VMs move. In a short plan, each of them then gets the host that any other placement would
+ * choose, provided that its move stays worth it and no further move becomes so.
+ */
+function withUsualTargets(
+  newTable: () => PressureTable,
+  origins: Placement,
+  wanted: Placement,
+  minGain: number,
+): Placement {
+  const moved = [...wanted.keys()].filter((vm) => wanted[vm] !== origins[vm]);
+  if (moved.length === 0 || moved.length > limits.restartedPlanMoves) return wanted;
+  const table = newTable();
+  for (const vm of moved) table.place(vm, wanted[vm] ?? -1);
+  for (const vm of moved) {
+    const [source, found, scoreFound] = [origins[vm] ?? -1, table.hostOf(vm), table.score()];
+    table.place(vm, source);
+    const below = Math.min(table.score() - minGain, scoreFound + minGain);
+    const open = table.hosts.flatMap(({ name: host }, at) =>
+      at === found || (at !== source && table.scoreAfter(vm, at, below) < below) ? { host, at } : [],
+    );
+    table.place(vm, byCost(open, ({ at }) => table.placementCost(vm, at))[0]?.at ?? found);
+  }
+  return placementOf(table);
 }
 
 function continued(newTable: () => PressureTable, { threshold, maxMoves }: RoundGoals, before: Round): Round {

@@ -5,13 +5,14 @@
 import { doubtsOf, unknownsOf } from "@trunkline/model";
 import type { CheckResult, HostName, VmId, VmTarget, VmTargets } from "@trunkline/model";
 import type { VerdictOf } from "../placement/place-vms.ts";
+import { byCost } from "../placement/ranking.ts";
 import { ruleText } from "../rules/rule-text.ts";
 import { clusterOf } from "./cluster.ts";
 import type { BalanceCluster, ClusterInput } from "./cluster.ts";
 import { pressureOf } from "./explain.ts";
+import { targetCostsOf } from "./move-cost.ts";
 import { noConstraints, PressureTable } from "./pressure-table.ts";
 import { withGroups } from "./vm-groups.ts";
-import { fullnessPoints } from "./points-lost.ts";
 
 /**
  * Lists the possible targets of a VM, or returns undefined if no such VM is running.
@@ -25,7 +26,10 @@ export function targetsOf(input: ClusterInput, id: VmId, verdictOf?: VerdictOf):
   if (vm === undefined) return undefined;
   // This VM was requested by name, so it may move even if it was moved recently.
   const vms = cluster.vms.map((each, at) => (at === index ? { ...each, resting: null } : each));
-  const table = new PressureTable({ ...cluster, vms }, noConstraints);
+  const table = new PressureTable(
+    { ...cluster, vms },
+    { ...noConstraints, targetCostOf: targetCostsOf(cluster) ?? noConstraints.targetCostOf },
+  );
   const host = cluster.hosts.findIndex(({ name }) => name === vm.host);
   const checksOn = (target: HostName): readonly CheckResult[] => verdictOf?.(id, target)?.checks ?? [];
   const targets = index < 0 ? [] : withChecks(ranked(cluster, table, index), checksOn);
@@ -48,20 +52,21 @@ export function targetsOf(input: ClusterInput, id: VmId, verdictOf?: VerdictOf):
 function ranked({ hosts }: BalanceCluster, table: PressureTable, vm: number): readonly VmTarget[] {
   const source = table.hostOf(vm);
   const before = table.score();
-  return hosts
-    .map(({ name, closed }, host): VmTarget | undefined => {
-      if (host === source) return undefined;
-      const obstacle = table.obstacle(vm, host);
-      if (obstacle !== undefined)
-        return { host: name, gain: null, after: null, obstacle: closed ?? obstacleText(obstacle) };
-      table.place(vm, host);
-      const gain = before - table.score();
-      const after = pressureOf(table, host);
+  const others = hosts.flatMap(({ name: host, closed }, at) =>
+    at === source ? [] : { host, at, closed, obstacle: table.obstacle(vm, at) },
+  );
+  const open = others.filter(({ obstacle }) => obstacle === undefined);
+  return [
+    ...byCost(open, ({ at }) => table.placementCost(vm, at)).map(({ host, at }) => {
+      table.place(vm, at);
+      const target = { host, gain: before - table.score(), after: pressureOf(table, at), obstacle: null };
       table.place(vm, source);
-      return { host: name, gain, after, obstacle: null };
-    })
-    .filter((target) => target !== undefined)
-    .toSorted((one, other) => (other.gain ?? -Infinity) - (one.gain ?? -Infinity) || byFreeCapacity(one, other));
+      return target;
+    }),
+    ...others.flatMap(({ host, closed, obstacle }) =>
+      obstacle === undefined ? [] : { host, gain: null, after: null, obstacle: closed ?? obstacleText(obstacle) },
+    ),
+  ];
 }
 
 /** Puts proven hosts first, as the choice of a target does, and blocked hosts last. */
@@ -77,11 +82,6 @@ function withChecks(
       return block === undefined ? target : { host: target.host, gain: null, after: null, obstacle: block.message };
     })
     .toSorted((one, other) => rankOf(one) - rankOf(other));
-}
-
-function byFreeCapacity({ after: one }: VmTarget, { after: other }: VmTarget): number {
-  if (one === null || other === null) return 0;
-  return fullnessPoints(one.cpuRatio, one.memoryRatio) - fullnessPoints(other.cpuRatio, other.memoryRatio);
 }
 
 function obstaclesOf({ vms, left }: BalanceCluster, id: VmId): readonly string[] {

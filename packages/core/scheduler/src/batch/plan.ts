@@ -8,6 +8,7 @@
  *   in its `after` and `roomAfter`.
  * - The order in which VMs are listed has no effect.
  */
+import type { PathFinder } from "@trunkline/fabric";
 import { holdsMemory, isBlocked, networkOf, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
 import type {
   BatchPlan,
@@ -37,6 +38,8 @@ export interface BatchInput {
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly verdictOf: VerdictOf;
+  /** Absent: the shortest cables. */
+  readonly pathOf?: PathFinder;
   readonly isUnlikely?: HostOrder["isUnlikely"];
   /** Hosts that a VM gets only if no other can take it. */
   readonly lastChoices?: readonly HostName[];
@@ -95,7 +98,12 @@ function planned(input: BatchInput): Planned {
   // Each iteration blocks at least one VM, or ends the loop.
   for (;;) {
     const order = ordered(going, input, rooms, blocked, openQuestions);
-    const { waves, never } = wavesOf(stepsOf(order, going, input), rooms.memory(), networkOf(input.snapshot));
+    const { waves, never } = wavesOf(
+      stepsOf(order, going, input),
+      rooms.memory(),
+      networkOf(input.snapshot),
+      input.pathOf,
+    );
     for (const { step, why } of never) blocked.add({ id: step.vm, name: step.name }, why);
     if (never.length > 0) continue;
     const plan = planOf(waves, rooms, input);
@@ -295,7 +303,7 @@ function stepsOf(order: readonly Leg[], going: readonly MovingVm[], { verdictOf 
   });
 }
 
-function planOf(waves: readonly (readonly Step[])[], rooms: Rooms, { snapshot }: BatchInput): BatchPlan {
+function planOf(waves: readonly (readonly Step[])[], rooms: Rooms, { snapshot, pathOf }: BatchInput): BatchPlan {
   const numbers = new Map(waves.flat().map(({ step }, at) => [step, at]));
   const numberOf = (step: number): number => numbers.get(step) ?? step;
   const edges = roomEdges(waves, rooms.memory());
@@ -305,7 +313,7 @@ function planOf(waves: readonly (readonly Step[])[], rooms: Rooms, { snapshot }:
     after: one.after.map(numberOf),
     roomAfter: (edges.get(one.step) ?? []).map(numberOf),
   }));
-  const timeline = timelineOf(timed, networkOf(snapshot));
+  const timeline = timelineOf(timed, networkOf(snapshot), pathOf);
   return {
     blocked: [],
     steps: timed.map(

@@ -61,8 +61,7 @@ interface Flying {
 }
 
 /** Steps that can never start have no time. `wavesOf` lists them. */
-export function timelineOf(steps: readonly TimedStep[], network: Network): Timeline {
-  const pathOf = pathFinder(network);
+export function timelineOf(steps: readonly TimedStep[], network: Network, pathOf = pathFinder(network)): Timeline {
   const times = new Map<number, Times>();
   const present = new Set(steps.map(({ step }) => step));
   let waiting = [...steps];

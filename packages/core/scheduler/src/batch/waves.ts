@@ -28,8 +28,8 @@ export function wavesOf<Step extends WaveStep>(
   steps: readonly Step[],
   before: HostMemory,
   network: Network,
+  pathOf = pathFinder(network),
 ): Waves<Step> {
-  const pathOf = pathFinder(network);
   const memory = before.copy();
   const tight = tightHosts(steps, before);
   const waves: Step[][] = [];

@@ -83,7 +83,7 @@ export interface EvacuationStep {
 
 export type EvacuationOptions = Pick<
   Evacuation,
-  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "parent" | "isOptional"
+  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "previewed" | "parent" | "isOptional"
 >;
 
 const noOtherWork: OtherWork = { diskMoves: [], failedStarts: new Map() };
@@ -132,8 +132,8 @@ export function nextEvacuationSteps(
 
   const listed = new Set(known.map((entry) => entry.vm));
   const entries = [...known, ...observer.newEntries(listed)].map((entry) => exhausted(entry));
-  const { lastChoices = [], isOptional = false } = evacuation;
-  const placed = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices, isOptional });
+  const { lastChoices = [], previewed = [], isOptional = false } = evacuation;
+  const placed = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices, previewed, isOptional });
   const { obstacles } = placed;
   const isCalledOff = isOptional && (obstacles.size > 0 || entries.some(({ state }) => state === "stuck"));
   const chosen = isCalledOff ? new Map<VmId, PlannedMove>() : placed.chosen;
@@ -424,12 +424,14 @@ function chooseTargets(
     current,
     verdictOf,
     lastChoices,
+    previewed,
     isOptional,
   }: {
     readonly isOptional: boolean;
     readonly current: readonly EvacuationMove[];
     readonly verdictOf: VerdictOf;
     readonly lastChoices: readonly HostName[];
+    readonly previewed: NonNullable<Evacuation["previewed"]>;
   },
 ): {
   readonly chosen: ReadonlyMap<VmId, PlannedMove>;
@@ -445,6 +447,14 @@ function chooseTargets(
     const vm = observer.vmOnHost(id);
     return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
   });
+  const shown = new Map(previewed.map(({ vm, target }) => [vm, target]));
+  const isLastChoice = (vm: VmId, target: HostName): boolean => {
+    // Another host may do better than the host of the last failed attempt.
+    const failed = observer.lastTarget(waiting.get(vm)) ?? null;
+    return failed === null && shown.has(vm)
+      ? target !== shown.get(vm)
+      : target === failed || lastChoices.includes(target);
+  };
   const { moves, blocked, questions } = placeVms(
     leaving,
     () => new Rooms(snapshot, current, leaving),
@@ -453,8 +463,7 @@ function chooseTargets(
       const isRefused = !isBlocked(verdict?.checks ?? []) && waiting.get(vm)?.refusedBy?.includes(target) === true;
       return isRefused ? { checks: [observer.refusal(vm, target)], predicted: noPrediction } : verdict;
     },
-    // Another host may do better than the host of the last failed attempt.
-    { isLastChoice: (vm, target) => lastChoices.includes(target) || target === observer.lastTarget(waiting.get(vm)) },
+    { isLastChoice },
   );
   const unchecked = questions.map(({ vm: { id, name }, target }): PlannedMove => ({
     vm: id,

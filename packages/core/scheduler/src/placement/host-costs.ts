@@ -8,6 +8,8 @@ import { Demand } from "../balance/demand.ts";
 import { fullnessPoints, pointsLost } from "../balance/points-lost.ts";
 import { linksByHost, maxUplinkRatio, trafficOf, uplinksOf } from "../balance/uplinks.ts";
 import { sumOf } from "../sum-of.ts";
+import { hardwareOf, hardwarePoints } from "./hardware.ts";
+import type { Hardware } from "./hardware.ts";
 import { TrafficCosts } from "./traffic-costs.ts";
 
 export interface HostCost {
@@ -19,6 +21,7 @@ export interface HostCost {
 }
 
 interface HostLoad {
+  readonly hardware: Hardware;
   readonly index: number;
   readonly threads: number;
   readonly memoryMiB: number;
@@ -63,6 +66,7 @@ export class HostCosts {
       const { txBps, rxBps } = trafficOf(vms);
       this.#loads.set(name, {
         index,
+        hardware: hardwareOf(host),
         threads: demand.capacityOf(host),
         memoryMiB: Math.max(1, figures?.memoryMiB ?? 1),
         uplinkBps: capacityBps ?? Infinity,
@@ -90,7 +94,12 @@ export class HostCosts {
     const after = { ...before };
     for (const vm of vms) this.#add(after, vm, 1);
     const cpuRatio = after.usedThreads / after.threads;
-    const load = pointsOf(after) - pointsOf(before) + fullnessPoints(cpuRatio, memoryRatio);
+    const source = vms[0] && this.#loads.get(vms[0].host)?.hardware;
+    const load =
+      pointsOf(after) -
+      pointsOf(before) +
+      hardwarePoints(vms, source, before.hardware) +
+      fullnessPoints(cpuRatio, memoryRatio);
     let [network, localBps] = [0, 0];
     let detour: string | undefined;
     for (const { id } of vms) {

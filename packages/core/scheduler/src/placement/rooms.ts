@@ -13,6 +13,7 @@ import { RuleIndex } from "../rules/rule-index.ts";
 import { sumOf } from "../sum-of.ts";
 import { HostCosts } from "./host-costs.ts";
 import type { HostCost } from "./host-costs.ts";
+import { byCost, comfortMemoryRatio } from "./ranking.ts";
 
 /**
  * `spread` prefers the host with the lowest cost. `pack` prefers the host with the least memory left, so that large VMs
@@ -107,7 +108,10 @@ export class Rooms {
     const order = placing === "spread" ? cheapestFirst : bestFilledFirst;
     const sleeps = ({ host }: Candidate): number => Number(this.#rooms.get(host)?.isWaking !== true);
     return {
-      fit: fit.sort(order),
+      fit:
+        placing === "spread"
+          ? byCost(keepingMemory(fit), costOf).sort((one, other) => one.ruleCost - other.ruleCost)
+          : fit.sort(order),
       unfit,
       asleep: asleep.sort((one, other) => sleeps(one) - sleeps(other) || order(one, other)),
     };
@@ -207,6 +211,14 @@ export class Rooms {
     room.freeMiB -= memoryMiB;
     room.isWaking = true;
   }
+}
+
+/** A host that would be nearly full gets no advantage from its shorter network paths. */
+function keepingMemory(fit: readonly Candidate[]): readonly Candidate[] {
+  const roomy = fit.filter(({ memoryRatio }) => memoryRatio <= comfortMemoryRatio);
+  if (roomy.length === 0 || roomy.length === fit.length) return fit;
+  const least = Math.min(...roomy.map(({ network }) => network));
+  return fit.map((one) => (one.network < least ? { ...one, network: least } : one));
 }
 
 function roomOf(observed: HostObservation, vms: readonly VmObservation[]): Room {

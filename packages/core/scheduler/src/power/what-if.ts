@@ -6,7 +6,6 @@ import type { BalanceCluster } from "../balance/cluster.ts";
 import { PressureTable } from "../balance/pressure-table.ts";
 import { limits } from "../limits.ts";
 import { VmsByHost } from "../search/vms-by-host.ts";
-import { fullnessPoints } from "../balance/points-lost.ts";
 import { minGainByThreshold } from "../balance/rounds.ts";
 import { sumOf } from "../sum-of.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
@@ -42,7 +41,7 @@ export class WhatIf {
     const vms = cluster.vms.map((vm) => ({ ...vm, threads: vm.threads * factor, resting: null }));
     this.#table = new PressureTable(
       { ...cluster, vms },
-      { isForbidden: (_, host) => awake[host] !== 1, isReturn: () => false, costOf: () => 0 },
+      { isForbidden: (_, host) => awake[host] !== 1, isReturn: () => false, costOf: () => 0, targetCostOf: () => 0 },
     );
     this.#vms = new VmsByHost(this.#table);
   }
@@ -137,7 +136,7 @@ export class WhatIf {
       const memoryRatio =
         this.#table.memoryDemandRatioOf(host) + demandMiB / (this.#cluster.hosts[host]?.memoryMiB ?? 1);
       if (cpuRatio > this.#maxCpuRatio || memoryRatio > this.#maxMemoryRatio) continue;
-      const fullness = fullnessPoints(cpuRatio, this.#table.memoryRatioOf(host));
+      const fullness = this.#table.fullnessWith(vm, host);
       const cost = this.#table.scoreAfter(vm, host, least - fullness) + fullness;
       if (cost < least) [best, least] = [host, cost];
     }

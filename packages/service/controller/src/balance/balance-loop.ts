@@ -5,7 +5,7 @@
  * - Nothing is requested while automation is paused or an earlier batch is running.
  * - A load must be observed for `watchMs` before a VM migrates because of it.
  */
-import { isStillUseful, isWithinHours, LoadHistory } from "@trunkline/scheduler";
+import { LoadHistory, isStillUseful, isWithinHours, slowDisksOf } from "@trunkline/scheduler";
 import type { ExpectedLoads } from "@trunkline/scheduler";
 import { countText, messageOf } from "@trunkline/model";
 import type {
@@ -19,6 +19,7 @@ import type {
 } from "@trunkline/model";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import type { BatchController } from "../moves/batch-controller.ts";
+import type { PreviewedMoves } from "../state/recent-previews.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import { balancePlan } from "./balance-plan.ts";
 import type { BalanceOptions } from "./balance-plan.ts";
@@ -70,6 +71,7 @@ export class BalanceLoop implements BalancePlane {
   readonly #abortController = new AbortController();
   readonly #forecast: LoadForecast;
   readonly #diskWaits: DiskWaitWatch;
+  #accepted: PreviewedMoves | undefined;
   #soon = new AbortController();
   #watching: Promise<void> | undefined;
 
@@ -93,7 +95,9 @@ export class BalanceLoop implements BalancePlane {
     await this.#watching;
   }
 
-  pollSoon(): void {
+  /** @param accepted the migrations of a preview. The next plan makes these or none. */
+  pollSoon(accepted?: PreviewedMoves): void {
+    this.#accepted = accepted;
     this.#soon.abort();
   }
 
@@ -138,14 +142,11 @@ export class BalanceLoop implements BalancePlane {
     return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs }, spec, signal);
   }
 
-  async #expected(
-    snapshot: Snapshot,
-  ): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "diskWaitsMs" | "spreadMemory">> {
+  async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "spreadMemory">> {
     const expected = await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
     return {
       ...expected,
       bursts: this.#history.bursts(),
-      diskWaitsMs: this.#diskWaits.waitsMs(),
       spreadMemory: this.#options.settings.spreadMemory,
     };
   }
@@ -157,6 +158,7 @@ export class BalanceLoop implements BalancePlane {
     const poll = async (): Promise<void> => {
       // Changes during the plan start another round.
       this.#soon = new AbortController();
+      world.knowledge.slowDisks = slowDisksOf(this.#diskWaits.waitsMs());
       const snapshot = this.#options.snapshot();
       this.#history.add(snapshot);
       this.#diskWaits.observe(this.#options.cluster.own(), signal).catch(onError);
@@ -179,6 +181,8 @@ export class BalanceLoop implements BalancePlane {
       current.rules.some(({ kind, isEnabled }) => isEnabled && (kind === "full" || kind === "partial"));
     if (!acts && this.#shadow === undefined) return;
     if (current.automation.paused || batches.isUnderWay("drs")) return;
+    const accepted = this.#accepted;
+    this.#accepted = undefined;
     const { hours = [], timeZone = "UTC" } = settings;
     const resting = isWithinHours(hours, timeZone, current.takenAt)
       ? this.#history.young(current, settings.watchMs)
@@ -186,14 +190,16 @@ export class BalanceLoop implements BalancePlane {
     const expected = await this.#expected(this.#history.smooth(current));
     const { snapshot } = expected;
     const automation = acts ? { automation: settings.automation } : {};
-    const planAt = async (threshold: BalanceThreshold): Promise<BalancePlan> =>
+    const planAt = async (threshold: BalanceThreshold, only?: PreviewedMoves): Promise<BalancePlan> =>
       await balancePlan(
-        { ...this.#options, ...expected, resting, horizonMs: settings.watchMs, ...automation },
+        { ...this.#options, ...expected, resting, only, horizonMs: settings.watchMs, ...automation },
         { threshold, maxMoves: settings.maxMoves },
         signal,
       );
     const threshold = this.#options.isUpdating?.() === true ? 1 : settings.threshold;
-    const plan = acts ? await planAt(threshold) : undefined;
+    const plan = acts ? await planAt(threshold, accepted) : undefined;
+    if (accepted !== undefined && plan !== undefined && plan.moves.length < accepted.length)
+      log.info("balancing: not all migrations of the rule's preview can be made now; the next check plans again");
     if (this.#shadow !== undefined)
       this.#shadow.compare(plan?.moves ?? [], (await planAt(this.#shadow.threshold)).moves);
     if (plan === undefined || plan.moves.length === 0) return;

@@ -3,10 +3,10 @@
  * requests a batch.
  */
 import { hostsApart } from "@trunkline/fabric";
+import { TrunklineError, holdsMemory } from "@trunkline/model";
+import type { BalanceAutomation, BalancePlan, HostName, Recommendation, Snapshot, VmId } from "@trunkline/model";
 import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
-import { TrunklineError } from "@trunkline/model";
-import type { BalanceAutomation, BalancePlan, HostName, Snapshot, VmId } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
@@ -21,6 +21,11 @@ import type { RateLimiter } from "../moves/copy/rate-limiter.ts";
 import { controllerLimits } from "../limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
+const limits = {
+  /** Rounds of checks for hosts that seem to lack the VLANs. In a large cluster, most hosts are in other racks. */
+  unlikelyRounds: 16,
+} as const;
+
 export interface BalanceOptions {
   readonly world: InformedWorld;
   readonly store: Store;
@@ -31,9 +36,10 @@ export interface BalanceOptions {
   readonly settings?: { readonly restMs?: number };
   readonly rising?: ReadonlySet<HostName>;
   readonly bursts?: BalanceInput["bursts"];
-  readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   readonly automation?: BalanceAutomation;
   readonly spreadMemory?: boolean;
+  /** The plan may contain only these migrations. */
+  readonly only?: readonly Pick<Recommendation, "vm" | "target">[] | undefined;
   readonly unfinished: UnfinishedMoves;
   readonly dirtyRate: DirtyRateWatch;
   readonly vlanProofs: VlanProofCache;
@@ -63,20 +69,41 @@ export async function balancePlan(
     leftHosts: leftHosts(recent, world.clock.timestamp(), restMs),
     resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp(), restMs)]),
     verdicts: verdicts.known,
-    isApart: withinClusters(snapshot, await apartNow(world, snapshot, verdicts, signal)),
+    isApart: withinClusters(snapshot, () => false),
     horizonMs: options.horizonMs,
     rising: options.rising,
     bursts: options.bursts,
     spreadMemory: options.spreadMemory,
-    diskWaitsMs: options.diskWaitsMs,
   };
-  let search: BalanceSearch | undefined;
-  await verdicts.answer(() => {
-    search = search?.again() ?? balanceSearch(input);
-    return isLate() ? [] : search.questions;
-  }, signal);
-  if (search?.questions.length === 0) return search.plan();
-  return { ...balanceSearch({ ...input, onlyChecked: true }).plan(), isIncomplete: true };
+  const checkedPlan = (): BalancePlan => balanceSearch({ ...input, onlyChecked: true }).plan();
+  if (options.only !== undefined) {
+    const questions = options.only.flatMap(({ vm: id, target }) =>
+      snapshot.vms.filter((vm) => vm.id === id && holdsMemory(vm)).map((vm) => ({ vm, target })),
+    );
+    await verdicts.ask(questions, signal);
+    return checkedPlan();
+  }
+  const searched = async (given: BalanceInput, rounds = Infinity): Promise<BalancePlan | undefined> => {
+    let search: BalanceSearch | undefined;
+    let round = 0;
+    await verdicts.answer(() => {
+      search = search?.again() ?? balanceSearch(given);
+      round += 1;
+      return isLate() || round > rounds ? [] : search.questions;
+    }, signal);
+    return search?.questions.length === 0 ? search.plan() : undefined;
+  };
+  const isUnlikely = await apartNow(world, snapshot, verdicts, signal);
+  let hasSkipped = false;
+  const isApart = withinClusters(snapshot, (source, target) => {
+    const skips = isUnlikely(source, target);
+    hasSkipped ||= skips;
+    return skips;
+  });
+  const plan = await searched({ ...input, isApart });
+  if (plan === undefined) return { ...checkedPlan(), isIncomplete: true };
+  // Hosts that seem to lack the VLANs come last, but only their checks rule them out.
+  return plan.moves.length > 0 || !hasSkipped ? plan : ((await searched(input, limits.unlikelyRounds)) ?? plan);
 }
 
 /** No VM leaves or enters the cluster of a manager. */

@@ -95,6 +95,7 @@ export class HostRequests implements HostPlane {
     uriOfHost(this.#options.world, host);
     await this.#options.cluster.observe(signal);
     const plan = await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
+    this.#options.maintenance.previews.add(host, plan.waves.flat());
     return {
       ...(await completedPlan(this.#options, plan)),
       failoverCapacity: this.#options.failover?.capacityWithout(host, plan.waves.flat()),

@@ -6,14 +6,14 @@ import type { Fabric } from "@trunkline/fabric";
 import { isInStandby } from "@trunkline/model";
 import type { HostName, Snapshot, VmObservation } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
 import { withFabric, withMatchingVms } from "@trunkline/scheduler";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { HostCaches } from "./host-caches.ts";
 
 const pollMs = 30_000;
 
 export interface PlacementFactsOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly surveyed: () => Snapshot;
   readonly memoryOvercommit: () => number;
   readonly stoppedVmsOf: (host: HostName) => readonly VmObservation[];
@@ -36,9 +36,12 @@ export class PlacementFacts {
   current(): Snapshot {
     const { surveyed, memoryOvercommit, stoppedVmsOf } = this.#options;
     const [seen, ratio] = [surveyed(), memoryOvercommit()];
-    const sources = [seen, ratio, this.#caches.readings, this.#fabric];
+    const { slowDisks } = this.#options.world.knowledge;
+    const sources = [seen, ratio, slowDisks, this.#caches.readings, this.#fabric];
     if (this.#last?.sources.every((source, at) => source === sources[at]) === true) return this.#last.snapshot;
-    const { hosts } = this.#caches.addTo(seen);
+    const cached = this.#caches.addTo(seen).hosts;
+    const hosts =
+      slowDisks.size === 0 ? cached : cached.map((host) => ({ ...host, slowDisks: slowDisks.get(host.name) }));
     // A controller that started during the standby has never seen these VMs.
     const asleep = hosts.flatMap((host) => (host.figures === null && isInStandby(host) ? stoppedVmsOf(host.name) : []));
     const vms = asleep.length === 0 ? seen.vms : [...seen.vms, ...asleep.map((vm) => ({ ...vm, isLastSeen: true }))];

@@ -3,7 +3,7 @@
  * an assumption while the device cannot be read, so that a proven gap holds until a newer reading disproves it.
  */
 import { endName } from "@trunkline/fabric";
-import type { FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
+import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
 import type { EarlierChecks, Known, VlanProof } from "@trunkline/migration";
 import type {
   FoundGateway,
@@ -58,6 +58,10 @@ export class Knowledge {
   readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
   /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */
   readonly blocks = new RecentMap<EarlierChecks>();
+  /** Why the disks of a host count as slow. Each measurement replaces the map. */
+  slowDisks: ReadonlyMap<HostName, string> = new Map();
+  /** The network at its last regular reading, without VMs. */
+  fabric: Fabric | undefined;
   readonly #clock: Clock;
   #learned: Learned;
 

@@ -56,6 +56,7 @@ import { planMoves } from "../moves/plan-moves.ts";
 import type { PlanInput } from "../moves/plan-moves.ts";
 import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { EvacuationMethods, VerdictOptions } from "../moves/planned-verdict.ts";
+import { RecentPreviews } from "../state/recent-previews.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { EvacuationWork } from "./evacuation-work.ts";
 import type { EvacuationWorkOptions } from "./evacuation-work.ts";
@@ -103,6 +104,8 @@ export interface PreviewDetails {
 }
 
 export class MaintenanceController {
+  /** The evacuation plans that users were shown, by host. */
+  readonly previews: RecentPreviews;
   readonly #options: MaintenanceControllerOptions;
   readonly #runner: TaskRunner<HostName, Evacuation>;
   readonly #verdicts = new Map<HostName, KnownVerdicts>();
@@ -111,6 +114,7 @@ export class MaintenanceController {
 
   constructor(options: MaintenanceControllerOptions) {
     this.#options = options;
+    this.previews = new RecentPreviews(options.world.clock);
     this.#work = new EvacuationWork(options);
     this.#runner = new TaskRunner({
       clock: options.world.clock,
@@ -170,6 +174,7 @@ export class MaintenanceController {
     const shutDown = this.#named(asked);
     const options: EvacuationOptions = {
       copiesDisks: true,
+      ...defined({ previewed: this.previews.take(host) }),
       ...(asked.movesStopped === true ? { movesStopped: true } : {}),
       ...(shutDown.length > 0 ? { shutDown } : {}),
     };

@@ -11,8 +11,8 @@
  * - A move does not begin after its task or the parent of its task was cancelled.
  */
 import { setMaxListeners } from "node:events";
+import { budgetPaths } from "@trunkline/fabric";
 import { CopyCurve, initialState, isOver } from "@trunkline/migration";
-import { pathFinder } from "@trunkline/fabric";
 import type { PathFinder } from "@trunkline/fabric";
 import { admit } from "@trunkline/scheduler";
 import { TrunklineError, countText, messageOf, networkOf, taskId } from "@trunkline/model";
@@ -371,7 +371,7 @@ export class MoveQueue {
   #pathFinder(network: Network): PathFinder {
     const before = this.#paths?.network;
     if (this.#paths === undefined || before?.hosts !== network.hosts || before.links !== network.links)
-      this.#paths = { network, find: pathFinder(network) };
+      this.#paths = { network, find: budgetPaths(network, this.#options.world.knowledge.fabric) };
     return this.#paths.find;
   }
 

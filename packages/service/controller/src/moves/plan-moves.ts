@@ -1,19 +1,16 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
+import { budgetPaths } from "@trunkline/fabric";
 import { batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
 import type { ScheduledMove } from "@trunkline/migration";
-import { holdsMemory, unknownsOf } from "@trunkline/model";
-import type { BatchPlan, MoveOptions, MoveOrigin, Snapshot } from "@trunkline/model";
-import type { Arrival, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
+import { holdsMemory, networkOf, unknownsOf } from "@trunkline/model";
+import type { BatchPlan, MoveOptions, MoveOrigin } from "@trunkline/model";
+import type { BatchInput, PlacementQuestion } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
 import { askFabric } from "../network/fabric-view.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 
-export interface PlanInput {
-  readonly snapshot: Snapshot;
-  readonly arrivals: readonly Arrival[];
-  readonly verdictOf: VerdictOf;
-}
+export type PlanInput = Pick<BatchInput, "snapshot" | "arrivals" | "verdictOf" | "isUnlikely" | "pathOf">;
 
 export interface Planner<Plan> {
   /** Checks that the plan lacks. Called again after each round of answers. */
@@ -30,7 +27,8 @@ export async function planMoves<Plan>(
 ): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links">> {
   const { world, snapshot, arrivals } = context;
   const verdicts = moveVerdicts(context, options, origin);
-  const input = { snapshot, arrivals, verdictOf: verdicts.of, isUnlikely: verdicts.isUnlikely };
+  const pathOf = budgetPaths(networkOf(snapshot), world.knowledge.fabric);
+  const input: PlanInput = { snapshot, arrivals, pathOf, verdictOf: verdicts.of, isUnlikely: verdicts.isUnlikely };
   await verdicts.answer(() => questions(input), signal);
   const plan = planOf(input);
   const { fabric } = await askFabric(world, snapshot, signal);

@@ -98,6 +98,7 @@ export class NetworkLoop {
       reading,
       placements: { get: () => undefined, loadOf },
     });
+    this.#world.knowledge.fabric = fabric;
     this.#links = networkLinks(fabric);
   }
 

@@ -8,6 +8,7 @@ import type { CurrentIntents } from "../state/current-intents.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { NetworkHealth, RulePlane, RuleSpec, UnmatchedNames } from "../plane/control-plane.ts";
+import { RecentPreviews } from "../state/recent-previews.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
@@ -35,10 +36,12 @@ export interface RuleControllerOptions {
 }
 
 export class RuleController implements RulePlane {
+  readonly #previews: RecentPreviews;
   readonly #options: RuleControllerOptions;
 
   constructor(options: RuleControllerOptions) {
     this.#options = options;
+    this.#previews = new RecentPreviews(options.world.clock);
   }
 
   get #rules(): CurrentIntents["rules"] {
@@ -133,6 +136,7 @@ export class RuleController implements RulePlane {
     const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
     const anyway = new Set(without.moves.map(({ vm, target }) => `${vm} ${target}`));
     const caused = plan.moves.filter(({ vm, target }) => !anyway.has(`${vm} ${target}`)).map(({ vm }) => vm);
+    if (plan.moves.length > 0) this.#previews.add(subjectOf(rule), plan.moves);
     return { status: withWarnings(status, this.#harmOf(rule)), others, plan, caused };
   }
 
@@ -163,7 +167,7 @@ export class RuleController implements RulePlane {
     const harm = this.#harmOf(rule);
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
-    this.#options.balance.pollSoon();
+    this.#options.balance.pollSoon(this.#previews.take(subjectOf(rule)));
     return withWarnings(this.#statusOf(rule.name), harm);
   }
 
@@ -220,3 +224,5 @@ export class RuleController implements RulePlane {
 
 const withWarnings = (status: RuleStatus, added: readonly string[]): RuleStatus =>
   added.length === 0 ? status : { ...status, warnings: [...(status.warnings ?? []), ...added] };
+
+const subjectOf = ({ createdAt: _, createdBy: __, ...rule }: Rule): string => JSON.stringify(rule);

@@ -54,7 +54,9 @@ function Checked({ vms }: ManyProps) {
   // VMs that can be migrated do not wait for blocked VMs.
   const left = new Set<string>([...(plan.data?.blocked ?? []), ...(plan.data?.stays ?? [])].map(({ vm }) => vm));
   const going = [...vms.values()].filter(({ id }) => !left.has(id));
-  const body = { moves: moves(going.map(({ id }) => id)), ...options };
+  // The batch gets the targets that the page shows. The last step of a VM has its final one.
+  const shown = new Map<string, HostName>(plan.data?.steps.map((step) => [step.vm, step.target]));
+  const body = { moves: going.map(({ id }) => ({ vm: id, target: shown.get(id), ...to })), ...options };
   const names = going.map(({ name }) => (target === undefined ? name : `${name}=${target}`));
   return (
     <Form
