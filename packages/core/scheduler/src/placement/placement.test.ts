@@ -198,6 +198,8 @@ describe("an evacuation", () => {
 
   it.each([
     ["cpu-compatible", "h2"],
+    ["spanning-tree", "h2"],
+    ["connection-tracking", "h2"],
     ["guest-clock", "h3"],
   ] as const)("with an unknown %s on the emptiest host chooses %s", (rule, expected) => {
     const plan = planEvacuation({

@@ -1,5 +1,5 @@
+import type { CheckResult, CheckRule, MoveReport } from "@trunkline/model";
 import { expect, it } from "vitest";
-import type { CheckResult, MoveReport } from "@trunkline/model";
 import { isOutOfReach, verdictOf } from "./verdict.ts";
 
 const check = (
@@ -29,6 +29,8 @@ it("an incompatible host shows the reason, and can be selected only if the check
 });
 
 it("a compatible host names what is unknown about the network and the data", () => {
-  const unknowns = ["vlan-heard", "disk-reachable", "cpu-compatible"].map((rule) => check("unknown", "no shell", rule));
+  const unknowns = (["vlan-heard", "disk-reachable", "cpu-compatible"] as const).map((rule) =>
+    check("unknown", "no shell", rule),
+  );
   expect(verdictOf(report(...unknowns))).toBe("Compatible, network unknown, data unknown");
 });

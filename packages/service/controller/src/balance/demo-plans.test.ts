@@ -59,3 +59,12 @@ test("plans that measure busy guests for a slow host answer within a minute, and
   });
   expect([complete[0], complete.at(-1)]).toEqual([false, true]);
 });
+
+test("load balancing saves traffic between the sites, but fills no host's memory for it", async () => {
+  await inCluster({ ...(fabric && { fabric }) }, async (service, clock) => {
+    await clock.sleep(30_000, never);
+    const { hosts, moves } = await service.balance.plan({ threshold: 3, maxMoves: 100 }, never);
+    expect(moves.some(({ effect }) => effect !== undefined)).toBe(true);
+    expect(hosts.filter(({ before, after }) => after.memoryRatio > Math.max(before.memoryRatio, 0.9))).toEqual([]);
+  });
+});

@@ -1,5 +1,6 @@
 import { hostName } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import { expect, test } from "vitest";

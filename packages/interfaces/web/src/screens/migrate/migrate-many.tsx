@@ -1,10 +1,10 @@
 /** Migrates several VMs. For a few, the hosts check the whole plan; for many, the plan is an estimate. */
 import { Button, FormSelect, FormSelectOption } from "@patternfly/react-core";
+import type { BatchPlan, BulkPlan, HostName, TrunklineError } from "@trunkline/model";
 import { useMemo } from "react";
 import type { ReactNode } from "react";
 import { useNavigate, useSearchParams } from "react-router";
 import { commandLine, hostName } from "@trunkline/model";
-import type { BatchPlan, BulkPlan, TrunklineError } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";

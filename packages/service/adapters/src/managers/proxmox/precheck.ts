@@ -3,7 +3,7 @@
  * nodes that are offline or in maintenance, so those are checked here.
  */
 import { TrunklineError, commandLine, defined } from "@trunkline/model";
-import type { CheckResult, Severity } from "@trunkline/model";
+import type { CheckResult, CheckRule, Severity } from "@trunkline/model";
 import type { ManagedMove } from "@trunkline/ports";
 import { preconditions, resources } from "./answers.ts";
 import type { Preconditions } from "./answers.ts";

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { unknown } from "@trunkline/migration";
+import { facts } from "@trunkline/migration/testing";
+import type { CheckResult } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { VirtualClock } from "@trunkline/simulator";
+import { withKnowledge } from "../knowledge/knowledge.ts";
+import { holdBlocks } from "./hold-blocks.ts";
+
+const block: CheckResult = { rule: "same-network", severity: "block", subject: "h2/lan", message: "another VLAN" };
+const why = "h1 does not answer";
+const afterFailure = facts({
+  sourceHost: unknown(why),
+  sourceNetworking: { bridges: [], unread: { linux: why }, networks: unknown(why), devices: unknown(why) },
+});
+
+test.each([
+  ["holds the block of its plan", [[block]], 1, 1],
+  ["is free after a plan without the block", [[block], []], 1, 0],
+  ["ignores a plan that is older than an hour", [[block]], 61, 0],
+])("a restart that cannot read the failed host %s", async (_, plans, minutes, count) => {
+  const clock = new VirtualClock();
+  const memory = { world: withKnowledge({ clock } as unknown as World), journal: { pageMoves: async () => [] } };
+  for (const checks of plans) await holdBlocks(memory, "restart", facts(), checks);
+  await clock.run(clock.sleep(minutes * 60_000, new AbortController().signal));
+  expect(await holdBlocks(memory, "restart", afterFailure, [])).toHaveLength(count);
+});
