@@ -15,7 +15,6 @@ import type {
   TrafficHistory,
 } from "@trunkline/model";
 import type { Clock, DeviceReading, HostLink, World } from "@trunkline/ports";
-import { replaced } from "../metrics/measured-ports.ts";
 import { RecentMap } from "./recent-map.ts";
 
 const limits = {
@@ -29,7 +28,7 @@ export interface InformedWorld extends World {
 }
 
 export const withKnowledge = (world: World, settings?: FabricSettings): InformedWorld =>
-  replaced(world as InformedWorld, { knowledge: new Knowledge(world.clock, settings) });
+  Object.create(world, { knowledge: { value: new Knowledge(world.clock, settings) } }) as InformedWorld;
 
 export interface Learned {
   readonly settings?: FabricSettings;
