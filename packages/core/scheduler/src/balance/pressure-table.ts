@@ -14,6 +14,8 @@ import { TrafficPoints } from "./traffic-points.ts";
 import { hasManyHosts } from "../search/likely-targets.ts";
 
 export interface MoveConstraints {
+  /** The VMs have to leave their hosts, as for standby. */
+  readonly emptiesHosts?: boolean;
   readonly isForbidden: (vm: number, host: number) => boolean;
   /** The VM left this host recently, and returns only for a rule. */
   readonly isReturn: (vm: number, host: number) => boolean;
@@ -183,8 +185,7 @@ export class PressureTable implements ScoreTable {
       return Infinity;
     const isForComfort = traffic < this.#removedTraffic || this.#meanMemoryRatio !== Infinity;
     if (isForComfort && (ruleChange > 0 || (ruleChange === 0 && this.#wouldCrowd(vm, target)))) return Infinity;
-    if (ruleChange === 0 && this.#isForTraffic(score, traffic - this.#removedTraffic) && this.#wouldFill(vm, target))
-      return Infinity;
+    if (this.#isForTraffic(score, traffic - this.#removedTraffic) && this.#wouldFill(vm, target)) return Infinity;
     return score + ruleChange + this.#cost(vm, target);
   }
 
@@ -206,9 +207,12 @@ export class PressureTable implements ScoreTable {
     return 1 - leftMiB / Math.max(1, this.hosts[host]?.assignableMiB ?? 1);
   }
 
-  /** True if saved traffic is more than half of the gain. */
+  /** True for a move that mainly saves traffic, or that can only make room for such a move. */
   #isForTraffic(scoreAfter: number, trafficChange: number): boolean {
-    return trafficChange < 0 && 2 * trafficChange < scoreAfter - this.score();
+    if (this.#traffic === undefined || this.#constraints.emptiesHosts === true || this.#rules.points() > 0)
+      return false;
+    const loadGain = this.score() - scoreAfter + trafficChange;
+    return loadGain < Math.max(notableLoadGain, -trafficChange);
   }
 
   #wouldFill(vm: number, target: number, leaving = -1): boolean {
@@ -445,6 +449,8 @@ export class PressureTable implements ScoreTable {
 
 /** No VM moves to a busier host above this load only for shorter paths or even memory. */
 const comfortCpuRatio = 0.85;
+/** A relief of this many points justifies taking the last memory of a host. It is the minimum gain of level 4. */
+const notableLoadGain = 15;
 /**
  * Weight of lost points against free capacity. It is so high that free capacity only decides between hosts with equal
  * loss.

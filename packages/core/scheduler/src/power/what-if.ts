@@ -41,7 +41,13 @@ export class WhatIf {
     const vms = cluster.vms.map((vm) => ({ ...vm, threads: vm.threads * factor, resting: null }));
     this.#table = new PressureTable(
       { ...cluster, vms },
-      { isForbidden: (_, host) => awake[host] !== 1, isReturn: () => false, costOf: () => 0, targetCostOf: () => 0 },
+      {
+        isForbidden: (_, host) => awake[host] !== 1,
+        isReturn: () => false,
+        costOf: () => 0,
+        targetCostOf: () => 0,
+        emptiesHosts: true,
+      },
     );
     this.#vms = new VmsByHost(this.#table);
   }
