@@ -14,8 +14,6 @@ import { TrafficPoints } from "./traffic-points.ts";
 import { hasManyHosts } from "../search/likely-targets.ts";
 
 export interface MoveConstraints {
-  /** The VMs have to leave their hosts, as for standby. */
-  readonly emptiesHosts?: boolean;
   readonly isForbidden: (vm: number, host: number) => boolean;
   /** The VM left this host recently, and returns only for a rule. */
   readonly isReturn: (vm: number, host: number) => boolean;
@@ -70,6 +68,7 @@ export class PressureTable implements ScoreTable {
   /** Infinite if memory is not spread evenly. */
   readonly #meanMemoryRatio: number;
   #removedTraffic = 0;
+  #keepsMemory = true;
   #removedVm = -1;
   #removedScore = 0;
   #pressure = 0;
@@ -123,6 +122,12 @@ export class PressureTable implements ScoreTable {
     this.#received = first.rxBps.slice();
     this.#points = new Float64Array(this.hostCount);
     for (let host = 0; host < this.hostCount; host += 1) this.#updatePoints(host);
+  }
+
+  /** Lets any move take a host's last memory: for standby, and for the steps towards a placement that is decided. */
+  withAllMemory(): this {
+    this.#keepsMemory = false;
+    return this;
   }
 
   hostOf(vm: number): number {
@@ -209,8 +214,7 @@ export class PressureTable implements ScoreTable {
 
   /** True for a move that mainly saves traffic, or that can only make room for such a move. */
   #isForTraffic(scoreAfter: number, trafficChange: number): boolean {
-    if (this.#traffic === undefined || this.#constraints.emptiesHosts === true || this.#rules.points() > 0)
-      return false;
+    if (this.#traffic === undefined || !this.#keepsMemory || this.#rules.points() > 0) return false;
     const loadGain = this.score() - scoreAfter + trafficChange;
     return loadGain < Math.max(notableLoadGain, -trafficChange);
   }

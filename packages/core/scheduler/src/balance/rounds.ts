@@ -60,7 +60,8 @@ function fromBeginning(newTable: () => PressureTable, { threshold, maxMoves }: R
   const levels = improveByGain(table, { minGains, surely: threshold - 1, maxMoves });
   const lower = Array.from({ length: threshold - 1 }, () => levels.next().value ?? placementOf(table));
   const wanted = levels.next().value ?? placementOf(table);
-  const { steps } = inOrder(newTable(), withUsualTargets(newTable, origins, wanted, minGainByThreshold[threshold]));
+  const minGain = minGainByThreshold[threshold];
+  const steps = stepsTo(withUsualTargets(newTable, origins, wanted, minGain), newTable(), minGain);
   return { scoreBefore, steps, lower, higher: () => [...levels] };
 }
 
@@ -103,7 +104,18 @@ function continued(newTable: () => PressureTable, { threshold, maxMoves }: Round
   const levels = search(threshold - 1, 0);
   const wanted = levels.next().value ?? replayed;
   const isSame = !kept.some(({ isTemporary }) => isTemporary) && wanted.every((host, vm) => host === replayed[vm]);
-  return { ...round, steps: isSame ? kept : inOrder(newTable(), wanted).steps, higher: () => [...levels] };
+  return {
+    ...round,
+    steps: isSame ? kept : stepsTo(wanted, newTable(), minGainByThreshold[threshold]),
+    higher: () => [...levels],
+  };
+}
+
+/** If the placement cannot be reached, the steps up to there must be worth it by themselves. */
+function stepsTo(wanted: Placement, table: PressureTable, minGain: number): readonly Step[] {
+  const scoreBefore = table.score();
+  const { steps, stuck } = inOrder(table.withAllMemory(), wanted);
+  return stuck.length > 0 && scoreBefore - table.score() < minGain ? [] : steps;
 }
 
 /** Makes the steps that are still allowed and worth their cost. */

@@ -46,9 +46,8 @@ export class WhatIf {
         isReturn: () => false,
         costOf: () => 0,
         targetCostOf: () => 0,
-        emptiesHosts: true,
       },
-    );
+    ).withAllMemory();
     this.#vms = new VmsByHost(this.#table);
   }
 
