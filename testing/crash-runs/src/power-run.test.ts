@@ -210,18 +210,18 @@ describe("runs in which controllers crash while hosts fall asleep and wake", () 
   );
 
   it.each([
-    { hosts: "healthy hosts", seed: nightAndMorning, hasHealthyHosts: true, lastPhases: ["checking", "awake"] },
-    { hosts: "a host that does not wake", seed: 7, hasHealthyHosts: false, lastPhases: ["lost"] },
+    { hosts: "healthy hosts", hasHealthyHosts: true, lastPhases: ["checking", "awake"] },
+    { hosts: "a host that does not wake", hasHealthyHosts: false, lastPhases: ["lost"] },
   ])(
     "violate no invariant if the controller crashes at any record, or before or after any power order, with $hosts",
-    async ({ seed, hasHealthyHosts, lastPhases }) => {
+    async ({ hasHealthyHosts, lastPhases }) => {
       const records = Array.from({ length: 12 }, (_, at): KillPoint => ({ kind: "record", number: at + 1 }));
       const calls = (["power-off", "power-on"] as const).flatMap((name) =>
         (["before", "after"] as const).map((when): KillPoint => ({ kind: "call", name, when, number: 1 })),
       );
       const hits = new Set<string>();
       for (const killPoint of [...records, ...calls]) {
-        const run = await powerRun(seed, { killPoint, hasHealthyHosts });
+        const run = await powerRun(nightAndMorning, { killPoint, hasHealthyHosts, failsToWake: !hasHealthyHosts });
         expect(run.violations).toEqual([]);
         for (const hit of run.hits) hits.add(hit);
       }

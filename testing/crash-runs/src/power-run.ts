@@ -30,6 +30,8 @@ export interface PowerOverrides {
   readonly killPoint?: KillPoint;
   /** No host has a fault, so that a host passes through all phases of standby. */
   readonly hasHealthyHosts?: boolean;
+  /** Besides the faults of the seed, the first wake-up of every host fails. */
+  readonly failsToWake?: boolean;
   /** An operator turns off a host with a VM and a host that serves others, to test the invariants. */
   readonly isReckless?: boolean;
 }
@@ -76,6 +78,8 @@ class Run {
       for (const host of new Set([this.#cluster.runningOn("vm1")[0] ?? "h1", ...this.#scenario.serving.keys()]))
         this.#cluster.supply(host).turnOff("cut");
     const { killPoint: given, hasHealthyHosts = false } = this.#given;
+    if (this.#given.failsToWake === true)
+      for (const { name } of this.#cluster.hosts) this.#cluster.supply(name).wakeFaults.push("no-start", "no-start");
     if (!hasHealthyHosts) void this.#break();
     for (const killPoint of [...(given === undefined ? this.#drawKillPoints() : [given]), untilFaultsEnd]) {
       const isDead = new AbortController();

@@ -3,7 +3,7 @@ import { counted, toneOf } from "./parts.ts";
 import type { Tone } from "./parts.ts";
 import { skippedFiles } from "./data/sources.ts";
 
-export interface Verdict {
+export interface ReportVerdict {
   readonly tone: Tone | "ok";
   readonly headline: string;
   readonly critical: number;
@@ -15,7 +15,7 @@ export interface Verdict {
   readonly fails: Readonly<Record<"block" | "warn" | "never", boolean>>;
 }
 
-export function verdictOf(report: FabricReport): Verdict {
+export function verdictOf(report: FabricReport): ReportVerdict {
   const { problems, clusters, files } = report;
   const [critical = 0, warnings = 0] = ["block", "warn"].map(
     (tone) => problems.filter((problem) => toneOf(problem) === tone).length,
@@ -46,7 +46,7 @@ function headlineOf(
   { problems, clusters, unchecked, trombones }: FabricReport,
   critical: number,
   warnings: number,
-): readonly [Verdict["tone"], string] {
+): readonly [ReportVerdict["tone"], string] {
   const attention = `${counted(warnings, "warning needs", "warnings need")} attention`;
   if (critical > 0)
     return [

@@ -24,6 +24,9 @@ interface LossCurve {
  */
 const lossCurves = { cpu: { freeRatio: 0.5, fullLoss: 20 }, memory: { freeRatio: 0.85, fullLoss: 20 } } as const;
 
+/** Saved traffic counts only on hosts that keep this reserve of their memory. */
+export const comfortMemoryRatio = lossCurves.memory.freeRatio;
+
 /** @param cpuRatio demand divided by capacity. Above 1, demand cannot be met. */
 export function lossOf(cpuRatio: number, memoryRatio: number): Loss {
   const [cpu, memory] = [lossBy(lossCurves.cpu, cpuRatio), lossBy(lossCurves.memory, memoryRatio)];

@@ -2,13 +2,12 @@
  * Score of the cluster for the search: points that all VMs lose by load and traffic, points for broken rules, and costs of moves. A
  * host's points are the weight of its VMs times its loss, so a move changes the points of only two hosts.
  */
-import { comfortMemoryRatio } from "../placement/ranking.ts";
 import { RuleCounts } from "../rules/rule-counts.ts";
 import type { Affinities, ScoreTable } from "../search/score-table.ts";
 import { BurstRisk } from "./burst-risk.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { add, columnsOf } from "./columns.ts";
-import { fullnessPoints, pointsLost, unevenPoints } from "./points-lost.ts";
+import { comfortMemoryRatio, fullnessPoints, pointsLost, unevenPoints } from "./points-lost.ts";
 import { maxUplinkRatio } from "./uplinks.ts";
 import { TrafficPoints } from "./traffic-points.ts";
 import { hasManyHosts } from "../search/likely-targets.ts";

@@ -3,9 +3,6 @@
 /** Costs that differ by less count as equal. This is one percent of a host's capacity, which is within the noise. */
 const noisePoints = 0.1;
 
-/** Saved traffic counts only on hosts that keep a tenth of their memory for restarts and new VMs. */
-export const comfortMemoryRatio = 0.9;
-
 /** Sorts by cost. Equal hosts are in the order of their names, so that a plan and its action choose the same one. */
 export function byCost<Option extends { readonly host: string }>(
   options: readonly Option[],

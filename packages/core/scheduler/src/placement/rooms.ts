@@ -5,6 +5,7 @@
  */
 import { grouped, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult, HostName, HostObservation, Snapshot, VmObservation } from "@trunkline/model";
+import { comfortMemoryRatio } from "../balance/points-lost.ts";
 import { HostMemory } from "../batch/host-memory.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { asIfAwake, whyUnavailable } from "../host/availability.ts";
@@ -13,7 +14,7 @@ import { RuleIndex } from "../rules/rule-index.ts";
 import { sumOf } from "../sum-of.ts";
 import { HostCosts } from "./host-costs.ts";
 import type { HostCost } from "./host-costs.ts";
-import { byCost, comfortMemoryRatio } from "./ranking.ts";
+import { byCost } from "./ranking.ts";
 
 /**
  * `spread` prefers the host with the lowest cost. `pack` prefers the host with the least memory left, so that large VMs

@@ -65,6 +65,6 @@ test("load balancing saves traffic between the sites, but fills no host's memory
     await clock.sleep(30_000, never);
     const { hosts, moves } = await service.balance.plan({ threshold: 3, maxMoves: 100 }, never);
     expect(moves.some(({ effect }) => effect !== undefined)).toBe(true);
-    expect(hosts.filter(({ before, after }) => after.memoryRatio > Math.max(before.memoryRatio, 0.9))).toEqual([]);
+    expect(hosts.filter(({ before, after }) => after.memoryRatio > Math.max(before.memoryRatio, 0.85))).toEqual([]);
   });
 });
