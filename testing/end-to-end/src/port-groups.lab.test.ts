@@ -27,7 +27,7 @@ async function migrate(vm: string, ...options: readonly string[]): Promise<MoveR
 describe.skipIf(process.getuid?.() !== 0)("a libvirt network whose default port group differs on the target", () => {
   beforeAll(async () => {
     await labUp({ name, topology: "two-hosts" });
-    lab = await openLab(name);
+    lab = openLab(name);
     for (const [host, usual] of Object.entries({ h1: 10, h2: 30 }))
       await create(
         host,

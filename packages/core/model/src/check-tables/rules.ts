@@ -1,4 +1,5 @@
 /** Declares every check, and what its results mean. Decisions ask this table, and keep no lists of names. */
+import type { DescribedRule } from "./tables.ts";
 
 export interface RuleProperties {
   /**
@@ -178,7 +179,7 @@ const rules = {
   "wake-on-lan-enabled": other,
   "wake-packet-arrives": other,
   witness: other,
-} satisfies Record<string, RuleProperties>;
+} satisfies Record<string, RuleProperties> & Record<DescribedRule, RuleProperties>;
 
 export type CheckRule = keyof typeof rules;
 

@@ -16,3 +16,8 @@ export const checkTables = {
   ...hostTables,
   ...verificationTables,
 };
+
+type Tables = typeof checkTables;
+
+/** Name of a check that has a row. */
+export type DescribedRule = { [Name in keyof Tables]: keyof Tables[Name] }[keyof Tables];

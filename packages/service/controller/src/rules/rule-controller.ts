@@ -225,4 +225,4 @@ export class RuleController implements RulePlane {
 const withWarnings = (status: RuleStatus, added: readonly string[]): RuleStatus =>
   added.length === 0 ? status : { ...status, warnings: [...(status.warnings ?? []), ...added] };
 
-const subjectOf = ({ createdAt: _, createdBy: __, ...rule }: Rule): string => JSON.stringify(rule);
+const subjectOf = (rule: Rule): string => JSON.stringify({ ...rule, createdAt: null, createdBy: null });
