@@ -1,14 +1,12 @@
-import type { Severity } from "../records/check.ts";
-
 /** One condition that a check reports. The texts are Markdown, with links relative to docs/reference. */
 export interface CheckRow {
-  readonly severity: Severity;
+  readonly severity: "block" | "warn" | "unknown" | "pass";
   readonly when: string;
   readonly fix: string;
 }
 
 const rowWith =
-  (severity: Severity) =>
+  (severity: CheckRow["severity"]) =>
   (when: string, fix = ""): CheckRow => ({ severity, when, fix });
 
 export const block = rowWith("block");

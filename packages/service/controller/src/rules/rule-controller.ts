@@ -134,8 +134,12 @@ export class RuleController implements RulePlane {
     const { balance } = this.#options;
     const plan = await balance.planWith(this.#withImported(rules), wanted, signal);
     const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
-    const anyway = new Set(without.moves.map(({ vm, target }) => `${vm} ${target}`));
-    const caused = plan.moves.filter(({ vm, target }) => !anyway.has(`${vm} ${target}`)).map(({ vm }) => vm);
+    const anyway = new Map(without.moves.map(({ vm, target }) => [vm, target]));
+    // A VM outside the rule that moves anyway may only get another target.
+    const members = new Set(status.rule.vms.map(({ id }) => id));
+    const caused = plan.moves
+      .filter(({ vm, target }) => (members.has(vm) ? anyway.get(vm) !== target : !anyway.has(vm)))
+      .map(({ vm }) => vm);
     if (plan.moves.length > 0) this.#previews.add(subjectOf(rule), plan.moves);
     return { status: withWarnings(status, this.#harmOf(rule)), others, plan, caused };
   }
