@@ -116,9 +116,9 @@ test("several VMs share a plan; an unknown VM is reported; without a VM there is
 });
 
 test("before the hosts answer, the page has the VM's name and offers only other hosts; “Automatic” stays near the gateway", async () => {
-  await using open = await stage.openAsAdmin("/vms/web-02");
+  await using open = await stage.openAsAdmin("/vms/web-08");
   const { page } = open;
-  const source = await hostOf("web-02");
+  const source = await hostOf("web-08");
   let answer = (): void => undefined;
   const answered = new Promise<void>((resolve) => (answer = resolve));
   await page.route(/\/api\/v1\/moves$/, async (route) => {
@@ -126,7 +126,7 @@ test("before the hosts answer, the page has the VM's name and offers only other 
     await route.continue();
   });
   await page.getByRole("button", { name: "Migrate", exact: true }).click();
-  await page.getByRole("heading", { name: "Migrate web-02" }).waitFor();
+  await page.getByRole("heading", { name: "Migrate web-08" }).waitFor();
   await page.getByRole("radio", { name: "edsger" }).waitFor();
   expect(await page.getByRole("radio", { name: source ?? "", exact: true }).count()).toBe(0);
   answer();
