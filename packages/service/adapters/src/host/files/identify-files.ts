@@ -28,7 +28,8 @@ export async function identifyFiles(
       shell.run(bootIdCommand, { timeoutMs: sharedLimits.shellMs, signal }),
       ...paths.map(async (path) => await placeOf(shell, path, signal)),
     ]);
-    const bootId = boot.status === 0 && boot.stdout.trim() !== "" ? boot.stdout.trim() : undefined;
+    // A login script may print lines before the ID.
+    const bootId = boot.status === 0 ? boot.stdout.trim().split("\n").at(-1) || undefined : undefined;
     return places.map((place) => ({ bootId, place }));
   } catch (error) {
     return unidentified(paths, messageOf(error));

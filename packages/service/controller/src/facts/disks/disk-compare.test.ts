@@ -88,7 +88,7 @@ describe("an image with the same path on two hosts", () => {
         }),
       );
     const wrong: unknown[] = [];
-    for (const [source, target] of fc.sample(fc.tuple(one, one), { seed: 20, numRuns: 500 })) {
+    for (const [source, target] of fc.sample(fc.tuple(one, one), { numRuns: 500 })) {
       const found = await compareImages([filesWith(source), path], [filesWith(target), path], true, never);
       // Two machines cannot have the same local file system, so such pairs are skipped.
       const isPossible =

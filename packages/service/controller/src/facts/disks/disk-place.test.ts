@@ -67,3 +67,9 @@ describe("a block device with the same path on two hosts", () => {
     expect(found(one, other)).toBe(kind);
   });
 });
+
+it("does not call equal inodes different files while the hosts may share a kernel", () => {
+  const place = { kind: "file", inode: "12", device: "2049", mount: { type: "ext4" } } as ImagePlace;
+  const kindWith = (bootId: string | undefined) => compare({ bootId: "a", place }, { bootId, place })?.kind;
+  expect(["a", "b", undefined].map(kindWith)).toEqual(["same", "different", undefined]);
+});

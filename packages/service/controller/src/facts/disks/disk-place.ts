@@ -18,7 +18,12 @@ export function compare(source: ImageObservation, target: ImageObservation): Ima
     return { kind: "different", by: "the path is a file on one host and a block device on the other" };
   const isOneKernel = source.bootId !== undefined && source.bootId === target.bootId;
   if (there.kind === "device") return compareDevices(there, here as typeof there, isOneKernel);
-  return compareFiles(there, here as typeof there, isOneKernel);
+  const file = here as typeof there;
+  const mayBeOneKernel = source.bootId === undefined || target.bootId === undefined;
+  const found = compareFiles(there, file, isOneKernel);
+  // Hosts on one kernel can share a local file system.
+  const mayBeOneFile = mayBeOneKernel && there.inode === file.inode && there.device === file.device;
+  return found?.kind === "different" && mayBeOneFile ? undefined : found;
 }
 
 type FilePlace = Extract<ImagePlace, { kind: "file" }>;
