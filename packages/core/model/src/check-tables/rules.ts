@@ -8,8 +8,10 @@ export interface RuleProperties {
    */
   readonly topics: readonly ("network" | "data" | "paths")[];
   /**
-   * `binding`: nobody can accept the block, because a VM could run twice or stay paused, disks could be overwritten or
-   * diverge, or the host takes no VMs. `held`: can be accepted, and stays in force while a host cannot be read.
+   * Whether a user can accept a block and continue.
+   * - `acceptable`: yes.
+   * - `held`: yes. The block stays in force while a host cannot be read.
+   * - `binding`: no. The VM could run twice, stay paused or lose data, or the host takes no VMs.
    */
   readonly block: "acceptable" | "binding" | "held";
   /**

@@ -22,7 +22,7 @@ const limits = {
   blockedVms: 500,
 } as const;
 
-/** The ports, with what the controller has read through them. Every wrapper of the ports has the same knowledge. */
+/** The ports and the cached facts about hosts and the network. Wrappers, such as the logger, share this cache. */
 export interface InformedWorld extends World {
   readonly knowledge: Knowledge;
 }
@@ -100,7 +100,7 @@ export class Knowledge {
     return merged.some((link, at) => link !== links.value[at]) ? merged : undefined;
   }
 
-  /** Records the network of a managed host. Returns the earlier reading if this one does not show what is applied. */
+  /** Records the network of a managed host. If it is unread or has pending changes, returns the last record instead. */
   recordManagedNetwork({ name, network }: ManagedHost): ManagedHostNetwork | undefined {
     if (network.isUnread === true || network.pendingChanges !== undefined) return this.readings.get(name)?.network;
     this.#record(name, { network, readAt: this.#clock.timestamp() });

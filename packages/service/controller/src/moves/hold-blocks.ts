@@ -9,7 +9,7 @@ import type { InformedWorld } from "../knowledge/knowledge.ts";
 const limits = {
   /** Number of the VM's migrations that are searched for the last one to the same target. */
   earlierMoves: 20,
-  /** Age at which a restart ignores a block of its plan, because nobody can accept the block during a failover. */
+  /** A restart ignores older blocks from the failover plan, because no operator can accept them during a failover. */
   restartBlockMs: 3_600_000,
 } as const;
 

@@ -17,7 +17,7 @@ export class RecentPreviews {
     this.#clock = clock;
   }
 
-  /** @param subject what the dry run was about, such as a host. */
+  /** @param subject identifies the preview, for example by the host to evacuate. */
   add(subject: string, moves: PreviewedMoves): void {
     this.#expire();
     this.#shown.set(subject, { atMs: this.#clock.nowMs(), moves: moves.map(({ vm, target }) => ({ vm, target })) });

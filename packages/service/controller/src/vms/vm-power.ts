@@ -164,7 +164,7 @@ export class VmPower {
   }
 
   /**
-   * Returns the stored definition if it is newer than the one that the start would use, or if that one is on a failed host.
+   * Returns the stored definition if the start needs it: the host's copy is outdated, or the VM's host has failed.
    * @throws vm.no-place if the host may lack the VM's disks.
    */
   async #backupElsewhere(

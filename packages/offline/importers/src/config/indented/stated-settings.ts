@@ -1,4 +1,4 @@
-/** Reads the settings that are only compared with those of another switch. */
+/** Reads the settings for consistency checks between switches. */
 import { createHash } from "node:crypto";
 import { macText, parseVlans, rangeText, vlansIn } from "@trunkline/fabric";
 import type { StatedKey, StatedSettings } from "../switch-config.ts";

@@ -122,7 +122,10 @@ export function faultsOf(leaf: Leaf, main: readonly Leaf[]): readonly TunnelFaul
   }
 }
 
-/** The commands also add what the right VNI lacks on the leaf. @param leaf has the VNI 0 if it does not map the VLAN. */
+/**
+ * Reports a missing or wrong VNI for a VLAN. The commands set the correct VNI and add its missing settings.
+ * @param leaf its VNI is 0 if the VLAN is not mapped.
+ */
 export function mappingFault(leaf: Leaf, main: readonly Leaf[]): TunnelFault {
   const { owner, vlan, vni } = leaf;
   const [model] = main;
