@@ -6,6 +6,7 @@ import type { HostName } from "./ids.ts";
 import type { PowerAccess } from "./hosts/power.ts";
 import type { StreamSecurity } from "./records/move.ts";
 import type { InventoryLink, PortRef } from "./records/network.ts";
+import type { HostNames } from "./records/renames.ts";
 
 export interface Inventory {
   readonly hosts: readonly InventoryHost[];
@@ -38,6 +39,8 @@ export interface InventoryHost {
   readonly cpuSpeed?: number;
   /** Fault domain: hosts with the same rack, power feed or room. Rules can separate VMs by domain. */
   readonly domain?: string;
+  /** Networks and folders that have other names here than on the other hosts. */
+  readonly names?: HostNames;
   readonly migration?: MigrationEndpoint;
   readonly virtualSwitch?: SwitchAccess;
   /**

@@ -21,6 +21,7 @@ export * from "./load.ts";
 export * from "./maintenance.ts";
 export * from "./manager.ts";
 export * from "./move.ts";
+export * from "./renames.ts";
 export * from "./move-report.ts";
 export * from "./network.ts";
 export * from "./pool.ts";

@@ -22,20 +22,20 @@ export const networkBackingSchema = z.object({
 });
 export type NetworkBacking = RecordOf<typeof networkBackingSchema>;
 
-const diskBacking = z.discriminatedUnion("kind", [
+export const diskBackingSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("file"), path: z.string() }),
   z.object({ kind: z.literal("block"), path: z.string() }),
   networkBackingSchema,
   z.object({ kind: z.literal("volume"), pool: z.string(), volume: z.string() }),
   z.object({ kind: z.literal("empty") }),
 ]);
-export type DiskBacking = RecordOf<typeof diskBacking>;
+export type DiskBacking = RecordOf<typeof diskBackingSchema>;
 
 const disk = z.object({
   target: z.string().describe("Name of the disk in the guest, such as vda."),
   device: z.string(),
-  backing: diskBacking,
-  backingChain: z.array(diskBacking).optional().describe("Backing images, nearest first. Absent: none, or unknown."),
+  backing: diskBackingSchema,
+  backingChain: z.array(diskBackingSchema).optional().describe("Backing images, nearest first. Absent: none, or unknown."),
   format: z.string(),
   isReadOnly: z.boolean(),
   isShareable: z

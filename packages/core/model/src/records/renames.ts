@@ -1,0 +1,41 @@
+import { z } from "zod";
+import type { RecordOf } from "./record.ts";
+import { diskBackingSchema } from "./vm-details.ts";
+
+export const hostNamesSchema = z.object({
+  networks: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("The host's own bridge, libvirt network or `NETWORK/PORTGROUP`, by the name that other hosts use."),
+  storage: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("The host's own folder, by the folder that other hosts use."),
+});
+/** The keys are the common names: those of all hosts that have no name of their own. */
+export interface HostNames extends RecordOf<typeof hostNamesSchema> {}
+
+const nicSource = z.object({
+  bridge: z.string().optional(),
+  isOpenVSwitch: z.boolean().optional(),
+  network: z.string().optional(),
+  portGroup: z.string().optional(),
+});
+export interface NicSource extends RecordOf<typeof nicSource> {}
+
+export const renamesSchema = z.object({
+  networks: z.array(z.object({ from: z.string(), to: nicSource })),
+  images: z.array(
+    z.object({ from: diskBackingSchema, to: diskBackingSchema, path: z.string().describe("Path on the target.") }),
+  ),
+});
+/** The changes of a VM's definitions and snapshots on the way to one host. */
+export interface Renames extends RecordOf<typeof renamesSchema> {}
+
+export const networkChoiceSchema = z.object({
+  from: z.string().describe("A network of the VM on the source."),
+  to: z.string().describe("Its name on the target in this migration."),
+  offered: z.array(z.string()).describe("Bridges, libvirt networks and port groups of the target."),
+  match: z.string().optional().describe("The name on the target that packets have proven to be the same network."),
+});
+export interface NetworkChoice extends RecordOf<typeof networkChoiceSchema> {}
