@@ -24,6 +24,7 @@ import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
 import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
+import { selinuxChecks } from "./storage/selinux.ts";
 import { sharedFoldersOnTarget } from "./storage/shared-folders.ts";
 import { snapshotsTravel } from "./storage/snapshots.ts";
 import { disksReachable } from "./storage/storage.ts";
@@ -100,6 +101,7 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...machineOffered(facts),
   memoryFits(facts),
   ...disksReachable(facts),
+  ...selinuxChecks(facts.target, facts.settings?.selinux),
   ...hostBoundParts(facts),
   ...hostPathsOnTarget(facts),
   ...listenersOpen(facts),

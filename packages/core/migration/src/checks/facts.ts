@@ -16,7 +16,9 @@ import type {
   VmSnapshot,
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
+import type { ClosedPorts } from "./network/network-tools.ts";
 import type { BridgePath, GuestTraffic, HostNetworking, VlanProof } from "./network/nic-facts.ts";
+import type { SelinuxDenial } from "./storage/selinux.ts";
 import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage/storage-facts.ts";
 
 export interface MoveFacts {
@@ -124,6 +126,8 @@ export interface RunningEmulator {
 
 export interface HostSettings {
   readonly imageMounts: readonly ImageMount[];
+  /** Absent if the target has no shell, or if the VM has no image files. */
+  readonly selinux?: Known<readonly SelinuxDenial[]> | undefined;
   /** Whether QEMU on the target may use userfaultfd. `by-device`: only through /dev/userfaultfd. Absent: not read. */
   readonly userfaultfd?: Known<"allowed" | "by-device" | "denied">;
   /** True if the qemu.conf of a host forbids the ciphers whose keys are renewed. Absent: not read. */
@@ -170,6 +174,7 @@ export interface MigrationNetworkFacts {
   readonly rateBps?: number;
   /** Whether the firewall lets connections through to the first of libvirt's migration ports. Absent: not tested. */
   readonly isPortOpen?: Known<boolean>;
+  readonly closedPorts?: ClosedPorts;
   /** True if the tested port is from libvirt's default range, because the target's qemu.conf cannot be read. */
   readonly arePortsAssumed?: boolean;
   /** The only address at which the target accepts migrations (`migration_address` in qemu.conf). */

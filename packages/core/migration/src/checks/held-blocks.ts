@@ -1,4 +1,4 @@
-/** Keeps a block about the target's network in force while the facts that could disprove it cannot be read. */
+/** Keeps a block about the target's network or SELinux in force while the facts that could disprove it cannot be read. */
 import { rulesWith } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
@@ -16,7 +16,8 @@ export function rulesInDoubt(facts: MoveFacts): readonly string[] {
   const nics = vm.nics.filter(({ isLinkDown }) => isLinkDown !== true);
   const isUnread = (networking: MoveFacts["targetNetworking"]): boolean =>
     networking.unread.linux !== undefined && nics.some((nic) => bridgeOfNic(nic, networking) === undefined);
-  if (isUnread(facts.targetNetworking)) return rulesWith("held");
+  const selinux = facts.settings?.selinux?.known === false ? ["selinux"] : [];
+  if (isUnread(facts.targetNetworking)) return [...rulesWith("held").filter((rule) => rule !== "selinux"), ...selinux];
   const isOpen = (test: FrameTest | undefined): boolean =>
     test !== undefined && !(test.arrives.known && test.arrives.value);
   const hasUnreadPorts = nics.some((nic) =>
@@ -33,6 +34,7 @@ export function rulesInDoubt(facts: MoveFacts): readonly string[] {
     ...(guestTraffic.some(({ vlans }) => !vlans.known || vlans.value.some(isOpen)) ? ["guest-vlan"] : []),
     ...(guestTraffic.some(({ fullSize }) => isOpen(fullSize)) ? ["frame-size"] : []),
     ...(hasUnreadRules ? ["bridge-firewall"] : []),
+    ...selinux,
   ];
 }
 

@@ -40,6 +40,13 @@ export const hostTables = {
         "enable the driver, check `security_driver` in `qemu.conf`, restart libvirt",
       ),
     ],
+    selinux: [
+      block(
+        "SELinux is enforcing on the target, and the boolean for the file system of a disk, backing image or medium is off: `virt_use_nfs`, `virt_use_samba` or `virt_use_fusefs`",
+        "`setsebool -P BOOLEAN on`. Accept the block if the VM runs unconfined, or if a local policy allows the access",
+      ),
+      unknown("the booleans or the file system could not be read", "`getsebool -a`"),
+    ],
     "cpu-pinning": [
       block(
         "the VM is pinned to processors that are missing or offline on the target",

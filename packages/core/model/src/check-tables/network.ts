@@ -130,7 +130,7 @@ export const networkTables = {
     "bridge-firewall": [
       block(
         "the target's firewall drops all connections of an address family that the guest uses, and the source's does not. Docker's `FORWARD DROP` is the usual cause",
-        "`iptables -I FORWARD -i BRIDGE -o BRIDGE -j ACCEPT`, or the same for `nft`",
+        "`iptables -I FORWARD -i BRIDGE -o BRIDGE -j ACCEPT`, or the same for `nft`, `firewall-cmd` or `ufw`",
       ),
       warn(
         "the same, but the guest is not known to use the family, a hook script or network filter may add rules, or the VM does not run",
@@ -148,7 +148,7 @@ export const networkTables = {
     "spanning-tree": [
       warn(
         "the target's bridge runs spanning tree, so the VM's port forwards only after twice the forward delay: by default 30 s",
-        "turn it off if the bridge has only one uplink",
+        "turn it off if the bridge has only one uplink. The fix uses `nmcli` or `netplan` if they manage the bridge",
       ),
     ],
   },
@@ -160,7 +160,7 @@ export const networkTables = {
       ),
       block(
         "the target's firewall filters the last and the first free one of libvirt's migration ports",
-        "open them, by default TCP 49152 to 49215",
+        "open them, by default TCP 49152 to 49215. The fix uses `firewall-cmd` or `ufw` if they are active",
       ),
       block(
         "the inventory names another IPv4 address than `migration_address` in the target's `qemu.conf`",

@@ -140,6 +140,7 @@ const rules = {
   "same-network": { ...network, block: "held", cutsOff: true },
   "saved-memory": { ...other, cause: "vm" },
   "security-driver": other,
+  selinux: { ...other, block: "held" },
   "session-answered": other,
   "shared-folder": data,
   "shared-memory": { ...other, applies: "live", stopsQemu: true },

@@ -1,5 +1,5 @@
 /** Reads the network configuration and the counters of one host. Sends no packets and changes nothing. */
-import type { BridgeFirewall, Known } from "@trunkline/migration";
+import type { BridgeFirewall, Known, NetworkTools } from "@trunkline/migration";
 import type { HostNetwork, PhysicalPortCounters } from "@trunkline/model";
 import type { SwitchBridge } from "../virtual-switch.ts";
 import type { HostLink } from "./host-link.ts";
@@ -26,6 +26,7 @@ export interface NetworkReader {
   openVSwitchMacTable(bridge: string, signal: AbortSignal): Promise<Known<readonly LearnedAddress[]>>;
   /** Needs root. Without it, the answer is unknown if bridged packets pass the IP firewall, and otherwise has no rules. */
   bridgeFirewall(signal: AbortSignal): Promise<Known<BridgeFirewall>>;
+  tools(signal: AbortSignal): Promise<Known<NetworkTools>>;
   counters(signal: AbortSignal): Promise<readonly PhysicalPortCounters[]>;
   maxTcpWindowBytes(side: "sender" | "receiver", signal: AbortSignal): Promise<Known<number>>;
 }

@@ -64,6 +64,8 @@ export interface OperatingSystem {
   /** Returns the current offset of the local time, such as "+0900". */
   utcOffset(signal: AbortSignal): Promise<Known<string>>;
   qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;
+  /** Lists the SELinux booleans `virt_use_…` that are off. Empty if SELinux does not confine QEMU. */
+  disabledSelinuxBooleans(signal: AbortSignal): Promise<Known<readonly string[]>>;
   /** Lists what would start or resume VMs at the host's next boot, apart from their autostart flag. */
   vmStarters(signal: AbortSignal): Promise<Known<readonly VmStarter[]>>;
   /** Returns the TCP ports on which QEMU accepts migrations. */

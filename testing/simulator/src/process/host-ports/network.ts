@@ -29,6 +29,7 @@ export const simulatedNetwork = (line: HostLine): NetworkReader => ({
   openVSwitchMacTable: async (_bridge, signal) =>
     await line.lacks("bridges besides those of their virtual switch", signal),
   bridgeFirewall: async (signal) => await line.lacks("firewall", signal),
+  tools: async (signal) => await line.lacks("programs that manage their network", signal),
   counters: async (signal) => {
     await line.reach(signal);
     return [];

@@ -30,6 +30,7 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   },
   utcOffset: async (signal) => await line.ask(signal, () => known("+0000")),
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
+  disabledSelinuxBooleans: async (signal) => await line.ask(signal, () => known([])),
   vmStarters: async (signal) =>
     await line.ask(signal, ({ resumesGuests }) => known(resumesGuests ? [libvirtGuests] : [])),
   migrationPorts: async (signal) => await line.ask(signal, () => known(defaultMigrationPorts)),

@@ -5,6 +5,7 @@ import { host, networking, noNeeds, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
+const deniedImage = { path: "/srv/a.qcow2", fileSystem: "nfs4", boolean: "virt_use_nfs" };
 const confined = { securityLabels: [{ model: "apparmor", isGenerated: true }] };
 
 export const hostEquipmentCases = (): readonly CheckCase[] => [
@@ -18,6 +19,10 @@ export const hostEquipmentCases = (): readonly CheckCase[] => [
   ["security-driver", "another driver", needing(confined, { securityModels: ["selinux", "dac"] }), "block"],
   ["security-driver", "no driver", needing(confined, { securityModels: ["none", "dac"] }), "block"],
   ["security-driver", "the drivers were not read", needing(confined), "unknown"],
+
+  ["selinux", "nothing is denied", { settings: { imageMounts: [], selinux: known([]) } }, "silent"],
+  ["selinux", "NFS is denied", { settings: { imageMounts: [], selinux: known([deniedImage]) } }, "block"],
+  ["selinux", "the booleans are unread", { settings: { imageMounts: [], selinux: unknown("no answer") } }, "unknown"],
 
   ["cpu-pinning", "any processor", needing({}), "silent"],
   ["cpu-pinning", "processors that exist", needing({ hostCpus: [0, 3] }, { cpus: [0, 1, 2, 3] }), "pass"],

@@ -1,11 +1,11 @@
 /** Compares how the firewalls of source and target filter the bridged packets of a NIC. */
-import { untaggedVlan, untilNextBoot } from "@trunkline/fabric";
-import { commandLine } from "@trunkline/model";
+import { untaggedVlan } from "@trunkline/fabric";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import { dropsAll, dropsUsually, filtersFor, passesAllOf } from "../../firewall/filters.ts";
 import type { Filter } from "../../firewall/filters.ts";
 import type { AddressFamily, BridgeFirewall, FirewallChain, PacketKind } from "../../firewall/rules.ts";
 import type { MoveFacts } from "../facts.ts";
+import { passBridgeFix } from "./host-fixes.ts";
 import { lostConnections, mayFilterAccept } from "./network-filters.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import type { BridgePath, HostBridge } from "./nic-facts.ts";
@@ -68,7 +68,14 @@ export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): 
     const isUsed = path.families.includes(family) || guest?.families.includes(family) === true;
     const isProven = cut !== undefined && isCompared && isUsed && !isByPort && !mayFilterAccept(facts);
     const message = `the firewall of ${target} drops ${cut === undefined ? "some" : "the"} ${packets} (${chainText(filter.chain)})${isCompared ? comparison : ""}`;
-    return [{ ...about, severity: isProven ? "block" : "warn", message, fix: acceptFix(target, bridge, filter.chain) }];
+    return [
+      {
+        ...about,
+        severity: isProven ? "block" : "warn",
+        message,
+        fix: passBridgeFix(target, bridge.name, filter.chain, path.tools),
+      },
+    ];
   };
   const untagged = families.flatMap((family) => judge({ family }));
   const tagged = tags.flatMap((guestTag) => families.flatMap((family) => judge({ family, guestTag })).slice(0, 1));
@@ -160,17 +167,3 @@ function tracksConnections(side: Side, { adoptsConnections }: BridgeFirewall): b
 }
 
 const chainText = ({ program, table, name }: FirewallChain): string => `${program}, table ${table}, chain ${name}`;
-
-function acceptFix(target: string, bridge: HostBridge, { program, family, table, name, hook }: FirewallChain): string {
-  if (family === "bridge" || hook !== "forward") {
-    const list =
-      program === "nft" ? commandLine`nft list table ${family} ${table}` : commandLine`${program} -t ${table} -L`;
-    return `accept the VM's traffic in the chain ${name}; on ${target}: ${list}`;
-  }
-  const quoted = JSON.stringify(bridge.name);
-  const command =
-    program === "nft"
-      ? commandLine`nft insert rule ${family} ${table} ${name} iifname ${quoted} oifname ${quoted} accept`
-      : commandLine`${program} -t ${table} -I ${name} -i ${bridge.name} -o ${bridge.name} -j ACCEPT`;
-  return `on ${target}: ${command}; ${untilNextBoot("add this rule, which passes all traffic inside the bridge, to the saved firewall")}`;
-}

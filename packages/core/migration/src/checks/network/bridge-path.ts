@@ -1,9 +1,8 @@
 /** Checks the last part of a NIC's path, from the target's uplink through its bridge. */
-import { untilNextBoot } from "@trunkline/fabric";
-import { commandLine } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import { bridgeFirewall } from "./bridge-firewall.ts";
 import type { MoveFacts } from "../facts.ts";
+import { spanningTreeFix } from "./host-fixes.ts";
 import { filtersTrackConnections } from "./network-filters.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import type { BridgePath } from "./nic-facts.ts";
@@ -22,24 +21,17 @@ export function bridgesForward(facts: MoveFacts): readonly CheckResult[] {
 function spanningTree(
   { vm, target, targetNetworking }: MoveFacts,
   nic: VmNic,
-  { portDelayMs = 0 }: BridgePath,
+  { portDelayMs = 0, tools }: BridgePath,
 ): readonly CheckResult[] {
   const bridge = bridgeOfNic(nic, targetNetworking);
   if (portDelayMs === 0 || bridge === undefined) return [];
-  const turnOff =
-    bridge.make === "linux"
-      ? `${commandLine`ip link set dev ${bridge.name} type bridge stp_state 0`}; ${untilNextBoot("bridge.stp no (NetworkManager), stp: false (netplan) or bridge_stp off (ifupdown)")}`
-      : commandLine`ovs-vsctl set bridge ${bridge.name} stp_enable=false`;
   return [
     {
       rule: "spanning-tree",
       severity: "warn",
       subject: `${target}/${bridge.name}`,
       message: `${bridge.name} on ${target} runs spanning tree, so a new port forwards only after ${portDelayMs / 1000} s: ${vm.name} may be unreachable for that long`,
-      fix:
-        bridge.uplinks?.length === 1
-          ? `on ${target}: ${turnOff}`
-          : `shorten the forward delay of ${bridge.name}, or join its uplinks in a bond; without spanning tree, they could form a loop`,
+      fix: spanningTreeFix(target, bridge, tools),
     },
   ];
 }

@@ -2,6 +2,7 @@ import { gapSubject, indexFabric, repairText, vlanReach } from "@trunkline/fabri
 import { commandLine } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
+import { openPortsFix } from "./host-fixes.ts";
 import { lackText } from "./vlan-trunked.ts";
 
 export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
@@ -9,7 +10,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
   const { source, target } = facts;
   const { sourceAddress, targetAddress, vlan, reaches, isPortOpen, lostBytes, isFound, avoided } =
     facts.migrationNetwork;
-  const { pingFailure, untestedBytes, listenAddress, isConfigured } = facts.migrationNetwork;
+  const { pingFailure, untestedBytes, listenAddress, isConfigured, closedPorts } = facts.migrationNetwork;
   const subject = `${source} to ${target}`;
   // The migration address is unknown because the target does not answer.
   if (targetAddress === undefined && !facts.targetHost.known)
@@ -78,7 +79,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       severity: "block",
       subject,
       message: `${source} reaches ${targetAddress}, but a firewall blocks the TCP port on which libvirt receives the memory${assumedPorts}`,
-      fix: `open TCP ports 49152 to 49215 (migration_port_min and _max of /etc/libvirt/qemu.conf) on ${target}; with firewalld: firewall-cmd --permanent --add-port=49152-49215/tcp && firewall-cmd --reload`,
+      fix: openPortsFix(target, targetAddress, closedPorts),
     });
   else if (reaches.value && lostBytes !== undefined)
     results.push({
@@ -109,7 +110,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       severity: "block",
       subject,
       message: `${source} does not reach ${targetAddress} over the migration network: a TCP connection to libvirt's migration port fails, and ${pingFailure}${assumedPorts}`,
-      fix: `check the address, the VLAN and the links between them, and that the firewall of ${target} allows TCP ports 49152 to 49215`,
+      fix: `check the address, the VLAN and the links between them, and the firewall; ${openPortsFix(target, targetAddress, closedPorts)}`,
     });
   else
     results.push({

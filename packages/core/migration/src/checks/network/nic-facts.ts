@@ -2,6 +2,7 @@ import type { PortVlans } from "@trunkline/fabric";
 import type { VirtualNetwork, VmNic } from "@trunkline/model";
 import type { AddressFamily, BridgeFirewall } from "../../firewall/rules.ts";
 import type { Known } from "../known.ts";
+import type { NetworkTools } from "./network-tools.ts";
 
 export interface VlanProof {
   readonly mac: string;
@@ -71,6 +72,8 @@ export interface BridgePath {
   readonly targetFirewall?: Known<BridgeFirewall> | undefined;
   /** Absent if the VM does not run on the source, or if the target drops nothing. */
   readonly sourceFirewall?: Known<BridgeFirewall> | undefined;
+  /** Of the target. Read only if its spanning tree or its firewall may need a fix. */
+  readonly tools?: Known<NetworkTools> | undefined;
   /** The families in which the guest has addresses. IPv4 if no address is known. */
   readonly families: readonly AddressFamily[];
 }

@@ -20,6 +20,7 @@ import { readFirewall } from "./firewall/read-firewall.ts";
 import { readHostNetwork } from "./host-network.ts";
 import { jsonList } from "./json-list.ts";
 import { listLinks, listPortVlans, parseLinks, parsePortVlans, withPortVlans } from "./links.ts";
+import { readNetworkTools } from "./network-tools.ts";
 
 export const shellNetwork = (shell: HostShell): NetworkReader => ({
   links: async (signal) => await readLinks(shell, signal),
@@ -32,6 +33,7 @@ export const shellNetwork = (shell: HostShell): NetworkReader => ({
   macTable: async (bridge, signal) => await readMacTable(shell, bridge, signal),
   openVSwitchMacTable: async (bridge, signal) => await readSwitchedMacs(shell, bridge, signal),
   bridgeFirewall: async (signal) => await readFirewall(shell, signal),
+  tools: async (signal) => await readNetworkTools(shell, signal),
   counters: async (signal) => {
     const { stdout } = await shell.run(["cat", "/proc/net/dev"], { timeoutMs: sharedLimits.shellMs, signal });
     return parseDeviceCounters(stdout);

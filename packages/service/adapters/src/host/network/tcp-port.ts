@@ -4,6 +4,7 @@ import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { hasTimedOut, lastLine } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { isDenied } from "../../shell/privileges.ts";
 
 /**
  * If nothing listens on the port, an open port refuses the connection. A filtered port does not answer or reports an error.
@@ -48,5 +49,6 @@ const silenceS = 8;
 export function verdictOf({ status, stderr }: ShellResult): boolean | undefined {
   if (status === 0 || /refused/i.test(stderr)) return true;
   if (hasTimedOut(status) || /timed out|no route to host|prohibited|unreachable/i.test(stderr)) return false;
-  return undefined;
+  // Linux reports a rejection by ICMPv6 as EACCES. A program that may not be executed has another status.
+  return status === 1 && isDenied(stderr) ? false : undefined;
 }

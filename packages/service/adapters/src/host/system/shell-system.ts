@@ -29,6 +29,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   utcOffset: async (signal) =>
     await askShell(shell, ["env", "-u", "TZ", "date", "+%z"], signal, ({ stdout }) => /^[+-]\d{4}$/m.exec(stdout)?.[0]),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
+  disabledSelinuxBooleans: async (signal) => await disabledBooleansOf(shell, signal),
   vmStarters: async (signal) => await vmStartersOf(shell, signal),
   migrationPorts: async (signal) => await migrationPortsOf(shell, signal),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
@@ -85,6 +86,21 @@ async function userfaultfdOf(shell: HostShell, signal: AbortSignal): ReturnType<
 }
 
 const qemuConfigCommand: readonly string[] = ["cat", "/etc/libvirt/qemu.conf"];
+
+/** The file of a boolean has its current value, and then the pending one. Every user may read it. */
+const selinuxScript = [
+  '[ -e "$1/enforce" ] || exit 0; mode=$(cat "$1/enforce") || exit; [ "$mode" = 1 ] || exit 0;',
+  'cd "$1/booleans" || exit; grep -l "^0" virt_use_*; [ $? -le 1 ]',
+].join(" ");
+
+const disabledBooleansOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<readonly string[]>> =>
+  await unknownOnError<readonly string[]>(async () => {
+    const answer = await runAllowed(shell, ["sh", "-c", selinuxScript, "selinux", "/sys/fs/selinux"], signal);
+    const names = answer.status === 0 ? (answer.stdout.match(/^virt_use_\w+$/gm) ?? []) : undefined;
+    if (names === undefined || names.length === 0) return knownOr(names, answer);
+    const { stdout } = await runAllowed(shell, qemuConfigCommand, signal);
+    return known(textSetting(stdout, "security_driver") === "none" ? [] : names);
+  });
 
 const migrationPortsOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<PortRange>> =>
   await unknownOnError<PortRange>(async () => {

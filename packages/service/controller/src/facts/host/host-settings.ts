@@ -4,6 +4,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { filesOf } from "../disks/local-disks.ts";
+import { readSelinuxDenials } from "./selinux.ts";
 
 type SettingsWorld = Pick<World, "files" | "system" | "processes">;
 /** The source is undefined if it does not answer. */
@@ -17,8 +18,10 @@ export async function hostSettings(
   signal: AbortSignal,
 ): Promise<HostSettings> {
   const offsetOf = async (host: HostName) => (await world.system(host)?.utcOffset(signal)) ?? unknown(noShell);
-  const [imageMounts, userfaultfd, avoidsRekeying, gnuTls, utcOffsets] = await Promise.all([
+  const images = vm.disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
+  const [imageMounts, selinux, userfaultfd, avoidsRekeying, gnuTls, utcOffsets] = await Promise.all([
     imageMountsOf(world, [source, target], vm, signal),
+    readSelinuxDenials(world, target, images, signal),
     stream?.mayPostCopy === true ? (world.system(target)?.userfaultfd(signal) ?? unknown(noShell)) : undefined,
     stream?.isEncrypted === true ? forbidsAes(world, [source, target], signal) : undefined,
     stream?.isEncrypted === true ? gnuTlsOf(world, [source, target], vm, signal) : undefined,
@@ -26,7 +29,7 @@ export async function hostSettings(
       ? Promise.all([offsetOf(source), offsetOf(target)])
       : undefined,
   ]);
-  return { imageMounts, userfaultfd, avoidsRekeying, gnuTls, utcOffsets };
+  return { imageMounts, selinux, userfaultfd, avoidsRekeying, gnuTls, utcOffsets };
 }
 
 async function gnuTlsOf(

@@ -44,7 +44,11 @@ export async function readBridgePaths(
       return waits ? [{ ...path, portDelayMs: switchedPortDelayMs }] : [];
     }
     const targetFirewall = await firewallOf(target, targetNetworking);
-    const ofTarget = { ...path, portDelayMs: linkOf(targetNetworking, bridge.name)?.portDelayMs, targetFirewall };
+    const portDelayMs = linkOf(targetNetworking, bridge.name)?.portDelayMs;
+    const mayNeedFix = (portDelayMs ?? 0) > 0 || (targetFirewall.known && filtersBridgedIp(targetFirewall.value));
+    const readTools = async () => await world.network(target)?.tools(signal);
+    const tools = mayNeedFix ? await once(hostTools, targetNetworking, readTools) : undefined;
+    const ofTarget = { ...path, portDelayMs, targetFirewall, tools };
     if (!runsOnSource || !targetFirewall.known || !mayDrop(targetFirewall.value)) return [ofTarget];
     const [sourceFirewall, families] = await Promise.all([
       firewallOf(source, sourceNetworking),
@@ -70,6 +74,7 @@ export async function readSourceFilters(
 
 /** All VMs of a plan share one reading of a host's devices, and with it these answers. */
 const firewalls = new WeakMap<NetworkingReading, Promise<Known<BridgeFirewall>>>();
+const hostTools = new WeakMap<NetworkingReading, Promise<BridgePath["tools"]>>();
 const switches = new WeakMap<NetworkingReading, Promise<readonly SwitchBridge[]>>();
 
 async function once<Answer>(
@@ -95,6 +100,9 @@ async function switchedOn(
 
 const mayDrop = ({ chains }: BridgeFirewall): boolean =>
   chains.some(({ policy, rules }) => policy === "drop" || rules.some(({ action }) => action.kind === "drop"));
+
+const filtersBridgedIp = (firewall: BridgeFirewall): boolean =>
+  mayDrop(firewall) && Object.values(firewall.calledBy).some((bridges) => bridges.length > 0);
 
 async function familiesOf(
   world: World,

@@ -20,6 +20,7 @@ it.each([
   };
   const world = {
     system: () => ({ migrationPorts: async () => known({ first: 49_152, last }) }),
+    network: () => undefined,
     packets: () => ({ isPortOpen }),
   } as unknown as World;
   const alongside = Array.from({ length: arriving }, () => ({ target: h2 }) as MoveRequest);

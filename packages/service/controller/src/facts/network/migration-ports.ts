@@ -8,7 +8,7 @@ import type { HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell } from "@trunkline/ports";
 import type { PortRange, World } from "@trunkline/ports";
 
-type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress"> & {
+type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress" | "closedPorts"> & {
   readonly isPortOpen: Known<boolean>;
 };
 
@@ -43,5 +43,13 @@ export async function migrationPortTest(
   };
   const assumption = range.known && range.value.isAssumed === true ? { arePortsAssumed: true } : {};
   const listenAddress = range.known ? range.value.listenAddress : undefined;
-  return async (address, timeout) => ({ listenAddress, isPortOpen: await test(address, timeout), ...assumption });
+  return async (address, timeout) => {
+    const isPortOpen = await test(address, timeout);
+    const result = { listenAddress, isPortOpen, ...assumption };
+    if (!range.known || !isPortOpen.known || isPortOpen.value) return result;
+    const { first, last } = range.value;
+    // A brief test only chooses between networks, so its result needs no fix.
+    const tools = timeout === "long" ? await world.network(to)?.tools(signal) : undefined;
+    return { ...result, closedPorts: { first, last, tools } };
+  };
 }
