@@ -22,6 +22,7 @@ export * from "./checks/network/host-fixes.ts";
 export type * from "./checks/network/network-tools.ts";
 export { lostSnapshots } from "./checks/storage/snapshots.ts";
 export * from "./checks/processors.ts";
+export { mayKeepFeatures, withKeptFeatures } from "./checks/machine-types.ts";
 export { withoutOptionalRisks, withoutOwnRisks } from "./checks/own-risks.ts";
 export { olderQemu } from "./checks/version-checks.ts";
 export { firstWith } from "./checks/version-rules.ts";

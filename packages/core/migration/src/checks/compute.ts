@@ -1,6 +1,15 @@
-import { commandLine, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
+import {
+  commandLine,
+  holdsMemory,
+  isOlder,
+  memoryFix,
+  memoryRoom,
+  ordinaryMemoryMiB,
+  propertiesOf,
+} from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
+import { machineType } from "./machine-types.ts";
 
 /**
  * These modes give the guest all CPU features of its first host, but the live XML does not list them. libvirt 9.0 answers
@@ -79,7 +88,7 @@ export function machineOffered(facts: MoveFacts): readonly CheckResult[] {
       severity: "block",
       subject: vm.machine,
       message: `${target} does not offer the machine type ${vm.machine} for ${vm.arch}`,
-      fix: `upgrade QEMU on ${target}, or give the VM an older machine type at its next cold start`,
+      fix: machineFix(facts, machines),
     });
   if (!accelerators.includes(vm.accelerator))
     results.push({
@@ -93,6 +102,16 @@ export function machineOffered(facts: MoveFacts): readonly CheckResult[] {
           : `install the emulator on ${target}`,
     });
   return results;
+}
+
+/** New releases of QEMU drop old machine types, and distributions have types of their own. */
+function machineFix({ vm, source, target }: MoveFacts, offered: readonly string[]): string {
+  const own = machineType(vm.machine);
+  const related = offered.flatMap((name) => machineType(name) ?? []).filter(({ family }) => family === own?.family);
+  if (own !== undefined && related.length > 0 && related.every(({ version }) => isOlder(version, own.version)))
+    return `upgrade QEMU on ${target}, or give the VM an older machine type at its next cold start`;
+  const kind = related.length > 0 ? "a newer machine type" : "a machine type";
+  return `give the VM ${kind} that both hosts offer, and shut it down and start it; on ${source}: ${commandLine`virsh edit ${vm.name}`}`;
 }
 
 export function memoryFits(facts: MoveFacts): CheckResult {

@@ -2,11 +2,12 @@
  * Compares the processors that libvirt has recorded for its own tests (tests/cputestdata of 11.3). Their licence keeps
  * them out of this repository. `TRUNKLINE_PROCESSORS` names a folder with their `<cpu>` elements as host-NAME.xml, and
  * `TRUNKLINE_CPU_MAP` the folder cpu_map of libvirt 11.3 or later, which lists the features of each model.
+ * The first folder also has qemu_RELEASE.x86_64.xml of tests/domaincapsdata, or at least their host models.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { attribute, find, findAll, parseXml, textOf } from "@trunkline/libvirt";
-import { compareProcessors } from "@trunkline/migration";
+import { attribute, find, findAll, parseDomainCapabilities, parseXml, textOf } from "@trunkline/libvirt";
+import { compareProcessors, withKeptFeatures } from "@trunkline/migration";
 import type { HostProcessor } from "@trunkline/migration";
 import { describe, expect, test } from "vitest";
 
@@ -45,4 +46,27 @@ describe.skipIf(folder === "")("recorded processors", () => {
     for (const name of [source, target])
       expect(compareProcessors(recorded(name), recorded(name)).verdict).toBe("compatible");
   });
+});
+
+function hostModelOf(release: string): HostProcessor {
+  const { hostModel } = parseDomainCapabilities(readFileSync(join(folder, `qemu_${release}.0.x86_64.xml`), "utf8"));
+  const { vendor, model = "", features = [] } = hostModel ?? {};
+  const all = new Set(featuresOf(find(read(models, `x86_${model}.xml`), "model")));
+  for (const { name, policy } of features) all[policy === "disable" ? "delete" : "add"](name);
+  return { vendor, model, features: [...all].toSorted() };
+}
+
+// libvirt recorded these releases on one EPYC-Rome, and QEMU 10.2 on another processor.
+test.skipIf(folder === "").each([
+  ["9.2", "10.0", 0],
+  ["10.0", "10.1", 7],
+  ["9.2", "10.1", 7],
+])("a guest of QEMU %s can migrate to %s, whose host model lacks %d features", (from, to, lacking) => {
+  const target = hostModelOf(to);
+  const plain = compareProcessors(hostModelOf(from), target);
+  const [major = 0, minor = 0] = to.split(".").map(Number);
+  const verdictOf = (machine: string) =>
+    withKeptFeatures(plain, machine, { vendor: target.vendor, qemu: { major, minor, patch: 2 } }).verdict;
+  expect(plain.missing ?? []).toHaveLength(lacking);
+  expect([verdictOf(`pc-q35-${from}`), verdictOf(`pc-q35-${to}`)]).toEqual(["compatible", plain.verdict]);
 });

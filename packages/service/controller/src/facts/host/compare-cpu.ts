@@ -1,11 +1,19 @@
 /** Asks two hosts whether a running guest keeps its CPU. Migrations and the common CPU model use the same answer. */
-import { beyondSource, compareProcessors, known, openEndedCpuModes, unknown } from "@trunkline/migration";
+import {
+  beyondSource,
+  compareProcessors,
+  known,
+  mayKeepFeatures,
+  openEndedCpuModes,
+  unknown,
+  withKeptFeatures,
+} from "@trunkline/migration";
 import type { CpuComparison, Known } from "@trunkline/migration";
 import type { VmDescription } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
 
-type Host = Pick<Hypervisor, "host" | "compareCpu" | "processor" | "offers">;
+type Host = Pick<Hypervisor, "host" | "compareCpu" | "processor" | "offers" | "facts">;
 /** The source is undefined if it does not answer. */
 type Ends = readonly [source: Host | undefined, target: Host];
 
@@ -21,13 +29,34 @@ export async function compareCpu(
 ): Promise<Known<CpuComparison>> {
   const shared = answers.get(plan) ?? new Map<string, Promise<Known<CpuComparison>>>();
   answers.set(plan, shared);
-  const key = JSON.stringify([ends.map((end) => end?.host), vm.cpuXml, vm.arch, vm.accelerator, vm.emulator]);
-  const isOpenEnded = openEndedCpuModes.includes(vm.cpuModel ?? "");
-  const answer =
-    shared.get(key) ?? (isOpenEnded ? compareHosts(world, ends, vm, signal) : compareModel(ends, vm, signal));
+  const key = JSON.stringify([
+    ends.map((end) => end?.host),
+    vm.cpuXml,
+    vm.arch,
+    vm.accelerator,
+    vm.emulator,
+    vm.machine,
+  ]);
+  const answer = shared.get(key) ?? compareGuest(world, ends, vm, signal);
   shared.set(key, answer);
   if (!(await answer).known) shared.delete(key);
   return await answer;
+}
+
+async function compareGuest(
+  world: Pick<World, "system">,
+  ends: Ends,
+  vm: VmDescription,
+  signal: AbortSignal,
+): Promise<Known<CpuComparison>> {
+  const isOpenEnded = openEndedCpuModes.includes(vm.cpuModel ?? "");
+  const found = await (isOpenEnded ? compareHosts(world, ends, vm, signal) : compareModel(ends, vm, signal));
+  if (!found.known || !mayKeepFeatures(found.value)) return found;
+  const [, target] = ends;
+  const read = await tryRead(Promise.all([target.processor?.(vm, signal), target.facts(signal)]));
+  if (!read.known) return found;
+  const [processor, { hypervisorVersion }] = read.value;
+  return known(withKeptFeatures(found.value, vm.machine, { vendor: processor?.vendor, qemu: hypervisorVersion }));
 }
 
 async function compareModel(
