@@ -31,3 +31,4 @@ export type { HostLag } from "./metrics/collector-stats.ts";
 export { readProcessors } from "./host-requests/cpu-baseline.ts";
 export { defaultMoveOptions } from "./moves/planned-verdict.ts";
 export { linkHistory } from "./traffic/link-history.ts";
+export { bytesPerSampleAt } from "./traffic/sample-host.ts";

@@ -1,6 +1,7 @@
 /** Samples iperf3 between two network namespaces on a Linux bridge, at rates that emulated guests do not reach. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { realWorld } from "@trunkline/adapters";
+import { bytesPerSampleAt } from "@trunkline/controller";
 import { assert, hostName } from "@trunkline/model";
 import type { BenchOptions } from "../bench-result.ts";
 import { runCommand } from "../command.ts";
@@ -18,8 +19,6 @@ export interface BridgeFigures {
 
 const space = `tl-traffic${process.pid}`;
 const macs = ["52:54:00:00:00:01", "52:54:00:00:00:02"];
-/** The coarsest sampling that the controller uses. */
-const bytesPerSample = 2 ** 18;
 const sampleS = 10;
 
 const build = `set -e; ip netns add $0; ip -n $0 link add br0 up type bridge
@@ -32,7 +31,10 @@ export async function onBridge({ quick, signal }: BenchOptions): Promise<BridgeF
   const name = hostName("bridge");
   const hosts = [{ name, uri: "qemu+unix:///system?socket=/nonexistent", shell: ["ip", "netns", "exec", space] }];
   const world = realWorld({ hosts, switches: [], links: [], probes: [], services: [] });
-  const sampledBps = async (seconds: number): Promise<number> => {
+  // The controller chooses the step from the counters too. A short run keeps the step of a whole sample.
+  const currentStep = async (): Promise<number> =>
+    bytesPerSampleAt(await portBps(signal, async () => await sleep(1_000)), sampleS);
+  const sampledBps = async (seconds: number, bytesPerSample: number): Promise<number> => {
     const nics = macs.map((mac, at) => ({ mac, bytesPerSample, hearsHellos: at === 0 }));
     const answer = await world.packets(name)?.sampleTraffic(nics, seconds, signal);
     const [sample] = answer?.known === true ? answer.value : [];
@@ -49,22 +51,21 @@ export async function onBridge({ quick, signal }: BenchOptions): Promise<BridgeF
         signal,
         async () =>
           await portBps(signal, async () => {
-            for (let round = 0; round < (quick ? 1 : 3); round += 1) samples.push(await sampledBps(sampleS));
+            for (let round = 0; round < (quick ? 1 : 3); round += 1)
+              samples.push(await sampledBps(sampleS, await currentStep()));
           }),
       );
       errors.push({ rate, errorRatio: sum(samples, Number) / samples.length / countedBps - 1 });
     }
     const seconds = quick ? 2 : sampleS;
-    const pairs = await whileSending(
-      "0",
-      signal,
-      async () =>
-        await alternate(
-          quick ? 3 : 7,
-          async () => await portBps(signal, async () => await sleep(seconds * 1000)),
-          async () => await portBps(signal, async () => await sampledBps(seconds)),
-        ),
-    );
+    const pairs = await whileSending("0", signal, async () => {
+      const step = await currentStep();
+      return await alternate(
+        quick ? 3 : 7,
+        async () => await portBps(signal, async () => await sleep(seconds * 1000)),
+        async () => await portBps(signal, async () => await sampledBps(seconds, step)),
+      );
+    });
     return { errors, speed: ratios(pairs, (bps) => bps), plainBps: sum(pairs, ({ a }) => a) / pairs.length };
   } finally {
     await world.close();

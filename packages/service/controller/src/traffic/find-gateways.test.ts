@@ -13,6 +13,7 @@ const [nic, neighbour, gateway, other] = [
 const directory = {
   vmWithMac: (mac: string) => ({ [nic]: "web", [neighbour]: "cache" })[mac],
   vmWithAddress: (address: string) => ({ "10.0.2.2": "db" })[address],
+  isOfVm: (mac: string) => mac === nic || mac === neighbour,
   isRouter: () => false,
 };
 const sent = (peerMac: string, peerAddress: string): SampledFlow => ({
@@ -42,7 +43,7 @@ const hello = (mac: string, source: string): RouterHello => ({
 it("finds VMs by MAC address or behind a router, and takes a VM that routes for the peer", () => {
   expect(peers(sent(gateway, "10.0.2.2"), answer(other, "10.0.2.2", true))).toEqual([["vm", "db", gateway]]);
   expect(peers(sent(neighbour, "10.0.2.2"))).toEqual([["vm", "cache", undefined]]);
-  expect(ownAddresses([{ ...sent(other, "10.0.2.2"), wasRouted: true }], ["10.0.1.1"])).toEqual([]);
+  expect(ownAddresses([{ ...sent(other, "10.0.2.2"), wasRouted: true }])).toEqual([]);
 });
 
 it("distinguishes a gateway from a server in the segment", () => {

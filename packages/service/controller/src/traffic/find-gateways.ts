@@ -11,13 +11,15 @@ const gatewaysPerVlan = 8;
 
 export interface RouterSigns {
   readonly vlan: number | null;
+  /** The addresses of the guest. */
+  readonly addresses?: readonly string[];
   readonly routers: readonly UsedRouter[];
   readonly hellos: readonly RouterHello[];
 }
 
 /**
  * A gateway is a destination of routed frames. Load balancers send hellos too, so hellos alone count only in a VLAN
- * without such frames, and only with a virtual MAC address.
+ * without such frames, only with a virtual MAC address, and not from a guest.
  */
 export function gatewaysIn(nics: readonly RouterSigns[]): readonly Omit<FoundGateway, "devices">[] {
   return [...grouped(nics, ({ vlan }) => vlan)].flatMap(([vlan, own]) => {
@@ -29,7 +31,11 @@ export function gatewaysIn(nics: readonly RouterSigns[]): readonly Omit<FoundGat
       own.flatMap(({ routers }) => routers),
       ({ mac }) => mac,
     );
-    const candidates = used.size > 0 ? [...used] : [...hellos].filter(([, [hello]]) => hello?.isVirtual === true);
+    const ofGuests = new Set(own.flatMap(({ addresses = [] }) => addresses));
+    const candidates =
+      used.size > 0
+        ? provenAmong(used)
+        : [...hellos].filter(([, [hello]]) => hello?.isVirtual === true && !ofGuests.has(hello.source));
     return candidates
       .toSorted(([, one], [, other]) => other.length - one.length)
       .slice(0, gatewaysPerVlan)
@@ -41,6 +47,15 @@ export function gatewaysIn(nics: readonly RouterSigns[]): readonly Omit<FoundGat
         return { mac, vlan, family, protocol, group, address: addresses[0] ?? null, routers };
       });
   });
+}
+
+/** One guest can send frames to any MAC address. Beside a proven router, another one needs answers or a second user. */
+function provenAmong(
+  used: ReadonlyMap<string, readonly UsedRouter[]>,
+): readonly (readonly [string, readonly UsedRouter[]])[] {
+  const isProven = (uses: readonly UsedRouter[]): boolean => uses.length > 1 || uses[0]?.isAnswered === true;
+  const families = new Set([...used.values()].filter(isProven).map(([use]) => use?.family));
+  return [...used].filter(([, uses]) => isProven(uses) || !families.has(uses[0]?.family));
 }
 
 /**

@@ -15,22 +15,24 @@ const limits = {
   routersPerNic: 4,
 } as const;
 
+/** The lookups of one NIC. They return a VM only if it is the only one whose sample agrees. */
 export interface Directory {
   readonly vmWithMac: (mac: string) => string | undefined;
-  /** Returns undefined if no VM or several VMs use the address. */
   readonly vmWithAddress: (address: string) => string | undefined;
-  readonly isRouter: (mac: string) => boolean;
+  readonly isOfVm: (mac: string) => boolean;
+  /** True if the MAC address is known to route packets for this IP address. */
+  readonly isRouter: (mac: string, address: string) => boolean;
 }
 
 /** The addresses that the guest uses. Omits those of packets that it only forwards. */
-export function ownAddresses(flows: readonly SampledFlow[], earlier: readonly string[]): readonly string[] {
+export function ownAddresses(flows: readonly SampledFlow[]): readonly string[] {
   const forwarded = new Set(
     flows.flatMap(({ isSent, wasRouted, ownAddress }) => (isSent && wasRouted ? [ownAddress] : [])),
   );
   const seen = flows
     .filter(({ isSent }) => isSent || forwarded.size === 0)
     .toSorted((one, other) => other.bps - one.bps);
-  return [...new Set([...seen.map(({ ownAddress }) => ownAddress), ...earlier])]
+  return [...new Set(seen.map(({ ownAddress }) => ownAddress))]
     .filter((address) => address !== "" && !forwarded.has(address))
     .slice(0, limits.ownAddresses);
 }
@@ -38,6 +40,8 @@ export function ownAddresses(flows: readonly SampledFlow[], earlier: readonly st
 export interface UsedRouter {
   readonly mac: string;
   readonly family: 4 | 6;
+  /** Routed answers came from an address behind it. */
+  readonly isAnswered?: boolean;
 }
 
 /** Returns the destinations of routed frames, the busiest first. A VM that routes is a peer like any other. */
@@ -46,26 +50,28 @@ export function routersOf(flows: readonly SampledFlow[], directory: Directory): 
     flows.flatMap(({ isSent, wasRouted, peerAddress }) => (!isSent && wasRouted ? [peerAddress] : [])),
   );
   const isRouted = ({ peerMac, ownAddress, peerAddress }: SampledFlow): boolean =>
-    directory.isRouter(peerMac) ||
+    directory.isRouter(peerMac, peerAddress) ||
     (peerAddress !== "" &&
       (remote.has(peerAddress) ||
         directory.vmWithAddress(peerAddress) !== undefined ||
         firstPart(ownAddress) !== firstPart(peerAddress)));
   const sent = flows
-    .filter(({ isSent, peerMac }) => isSent && !isMulticast(peerMac) && directory.vmWithMac(peerMac) === undefined)
+    .filter(({ isSent, peerMac }) => isSent && !isMulticast(peerMac) && !directory.isOfVm(peerMac))
     .toSorted((one, other) => other.bps - one.bps);
   // A server with many small clients has only sums. Its largest one is the answer to the routed requests.
   const answers = remote.has("") ? sent.find(({ peerAddress }) => peerAddress === "") : undefined;
   const routed = sent.filter((flow) => isRouted(flow) || (flow === answers && flow === sent[0]));
-  return [...grouped(routed, ({ peerMac }) => peerMac)]
-    .slice(0, limits.routersPerNic)
-    .map(([mac, [largest]]) => ({ mac, family: largest?.peerAddress.includes(":") === true ? 6 : 4 }));
+  return [...grouped(routed, ({ peerMac }) => peerMac)].slice(0, limits.routersPerNic).map(([mac, own]) => ({
+    mac,
+    family: own[0]?.peerAddress.includes(":") === true ? 6 : 4,
+    isAnswered: own.some(({ peerAddress }) => remote.has(peerAddress)),
+  }));
 }
 
 /** No IPv4 subnet is larger than a /8. IPv6 neighbours may mix prefixes, so they all count as near. */
 const firstPart = (address: string): string | undefined => (address.includes(":") ? undefined : address.split(".")[0]);
 
-const isMulticast = (mac: string): boolean => Number.parseInt(mac.slice(0, 2), 16) % 2 === 1;
+export const isMulticast = (mac: string): boolean => Number.parseInt(mac.slice(0, 2), 16) % 2 === 1;
 
 export function peersInSample(nic: string, flows: readonly SampledFlow[], directory: Directory): readonly PeerSample[] {
   const routers = routersOf(flows, directory).map(({ mac }) => mac);
@@ -77,7 +83,7 @@ export function peersInSample(nic: string, flows: readonly SampledFlow[], direct
   const identityOf = ({ isSent, peerMac, peerAddress, wasRouted }: SampledFlow): PeerIdentity => {
     const neighbour = directory.vmWithMac(peerMac);
     if (neighbour !== undefined) return { kind: "vm", name: neighbour, nic };
-    if (isMulticast(peerMac)) return { kind: "neighbour", name: "", nic };
+    if (isMulticast(peerMac) || directory.isOfVm(peerMac)) return { kind: "neighbour", name: "", nic };
     const vm = directory.vmWithAddress(peerAddress);
     const isAnswer = !isSent && (wasRouted || (peerAddress !== "" && gateways.has(peerAddress)));
     if (vm === undefined && !isAnswer && !routers.includes(peerMac))

@@ -11,8 +11,8 @@ const limits = {
   /** Headers that a NIC should yield in one round. A flow with a tenth of its traffic then has a standard error of 5 %. */
   headers: 4_000,
   minBytesPerSample: 2 ** 10,
-  /** At this value, a flow of 50 Mbit/s yields 240 headers in 10 s. */
-  maxBytesPerSample: 2 ** 18,
+  /** The filter of the kernel calculates with 32 bits. No NIC is fast enough to reach this limit. */
+  maxBytesPerSample: 2 ** 30,
   /** An empty sample of a VM with more traffic than this shows that sampling does not work. */
   missedBps: 1e6,
 } as const;
@@ -45,8 +45,7 @@ export async function sampleHost(
   const nics: (SampledNic & { readonly vm: VmObservation })[] = [];
   for (const vm of waiting) {
     if (nics.length > 0 && nics.length + vm.macs.length > limits.nics) break;
-    const wanted = 2 ** Math.floor(Math.log2((trafficBps(vm) * seconds) / 8 / limits.headers));
-    const bytesPerSample = Math.min(limits.maxBytesPerSample, Math.max(limits.minBytesPerSample, wanted));
+    const bytesPerSample = bytesPerSampleAt(trafficBps(vm), seconds);
     for (const mac of vm.macs.slice(0, limits.nics))
       nics.push({
         vm,
@@ -66,6 +65,12 @@ export async function sampleHost(
     if (after?.host === host && after.txBps !== null) results.set(before.id, judged(before, after, own));
   }
   return results;
+}
+
+/** Returns the power of two that yields about the wanted number of headers at this rate. */
+export function bytesPerSampleAt(bps: number, seconds: number): number {
+  const wanted = 2 ** Math.round(Math.log2((bps * seconds) / 8 / limits.headers));
+  return Math.min(limits.maxBytesPerSample, Math.max(limits.minBytesPerSample, wanted));
 }
 
 function judged(

@@ -2,13 +2,12 @@
 import { addedRates, noRates } from "@trunkline/fabric";
 import type { MeasuredPeer } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import type { Rates, TrafficHistory, VmId, VmObservation, VmSampling } from "@trunkline/model";
-import type { RouterHello } from "@trunkline/ports";
 import { gatewaysIn } from "./find-gateways.ts";
 import { averagedPeers, countedRates, isExpired, totalBps, withSample } from "./history.ts";
 import { ownAddresses, peersInSample, routersOf } from "./identify-peers.ts";
-import type { Directory, UsedRouter } from "./identify-peers.ts";
+import { peerDirectories } from "./peer-directory.ts";
+import type { NicSigns } from "./peer-directory.ts";
 import type { SampledVm } from "./sample-host.ts";
 
 const limits = {
@@ -17,13 +16,6 @@ const limits = {
   /** Below this rate, broadcasts make up much of a VM's counters. */
   comparableBps: 100_000,
 } as const;
-
-interface NicSigns {
-  readonly addresses: readonly string[];
-  readonly routers: readonly UsedRouter[];
-  /** Of the last round only, the last one for each MAC address. */
-  readonly hellos: readonly RouterHello[];
-}
 
 export interface VmAverages {
   readonly rates: Rates;
@@ -34,6 +26,7 @@ export class TrafficTable {
   readonly histories = new Map<VmId, TrafficHistory>();
   readonly #attempts = new Map<VmId, { readonly atMs: number; readonly problem: string | null }>();
   readonly #averages = new WeakMap<TrafficHistory, VmAverages>();
+  /** By the ID of the VM and the MAC address, which a copy of a VM may share. */
   #nics = new Map<string, NicSigns>();
 
   attemptedAtMs(vm: VmId): number {
@@ -42,16 +35,20 @@ export class TrafficTable {
 
   /** Adds the samples of one round. Yields after each VM, so that the caller can let other work run. */
   *add(vms: readonly VmObservation[], results: ReadonlyMap<VmId, Known<SampledVm>>, atMs: number): Iterable<void> {
-    const directory = this.#learnAddresses(vms, results);
+    this.#nics = this.#signsWith(vms, results, atMs);
+    const directoryOf = peerDirectories([...this.#nics.values()]);
     for (const [vm, result] of results) {
       this.#attempts.set(vm, { atMs, problem: result.known ? null : result.why });
       if (!result.known) continue;
       const { counted, nics } = result.value;
-      for (const [mac, { flows }] of nics) {
-        const [signs, routers] = [this.#nics.get(mac), routersOf(flows, directory)];
-        if (signs !== undefined && routers.length > 0) this.#nics.set(mac, { ...signs, routers });
-      }
-      const peers = [...nics].flatMap(([mac, { flows }]) => peersInSample(mac, flows, directory));
+      const peers = [...nics].flatMap(([mac, { flows }]) => {
+        const signs = this.#nics.get(`${vm} ${mac}`);
+        if (signs === undefined) return [];
+        const directory = directoryOf(signs);
+        const routers = routersOf(flows, directory);
+        if (routers.length > 0) this.#nics.set(`${vm} ${mac}`, { ...signs, routers });
+        return peersInSample(mac, flows, directory);
+      });
       this.histories.set(vm, withSample(this.histories.get(vm), { vm, atMs, counted, peers }));
       yield;
     }
@@ -60,42 +57,32 @@ export class TrafficTable {
     for (const [vm, history] of this.histories) if (isExpired(history, atMs)) this.histories.delete(vm);
   }
 
-  #learnAddresses(vms: readonly VmObservation[], results: ReadonlyMap<VmId, Known<SampledVm>>): Directory {
-    const owners = new Map(vms.flatMap(({ name, macs }) => macs.map((mac) => [mac, name])));
-    const samples = new Map([...results.values()].flatMap((result) => (result.known ? [...result.value.nics] : [])));
-    const nics = [...owners.keys()].map((mac): [string, NicSigns] => {
-      const { addresses = [], routers = [] } = this.#nics.get(mac) ?? {};
-      const { flows = [], hellos = [] } = samples.get(mac) ?? {};
-      const last = new Map(hellos.filter((hello) => !owners.has(hello.mac)).map((hello) => [hello.mac, hello]));
-      return [
+  #signsWith(
+    vms: readonly VmObservation[],
+    results: ReadonlyMap<VmId, Known<SampledVm>>,
+    atMs: number,
+  ): Map<string, NicSigns> {
+    const ofVms = new Set(vms.flatMap(({ macs }) => macs));
+    const isForeign = ({ mac }: { readonly mac: string }): boolean => !ofVms.has(mac);
+    const signsOf = ({ id, name }: VmObservation, mac: string): NicSigns => {
+      const [result, before] = [results.get(id), this.#nics.get(`${id} ${mac}`)];
+      const { flows, hellos = [] } = (result?.known === true ? result.value.nics.get(mac) : undefined) ?? {};
+      const last = flows === undefined ? before?.sample : { atMs, flows };
+      const sample = last !== undefined && atMs - last.atMs <= limits.usableMs ? last : undefined;
+      return {
+        vm: name,
         mac,
-        {
-          addresses: ownAddresses(flows, addresses),
-          routers: routers.filter((one) => !owners.has(one.mac)),
-          hellos: [...last.values()],
-        },
-      ];
-    });
-    this.#nics = new Map(nics);
-    const uses = nics.flatMap(([mac, { addresses }]) => addresses.map((address) => ({ address, vm: owners.get(mac) })));
-    const users = grouped(uses, ({ address }) => address);
-    const routers = new Set(
-      nics.flatMap(([, nic]) =>
-        [...nic.routers, ...nic.hellos.filter(({ isVirtual }) => isVirtual)].map(({ mac }) => mac),
-      ),
-    );
-    return {
-      vmWithMac: (mac) => owners.get(mac),
-      vmWithAddress: (address) => {
-        const own = users.get(address) ?? [];
-        return own.every(({ vm }) => vm === own[0]?.vm) ? own[0]?.vm : undefined;
-      },
-      isRouter: (mac) => routers.has(mac),
+        sample,
+        addresses: ownAddresses(sample?.flows ?? []),
+        routers: before?.routers.filter(isForeign) ?? [],
+        hellos: [...new Map(hellos.filter(isForeign).map((hello) => [hello.mac, hello])).values()],
+      };
     };
+    return new Map(vms.flatMap((vm) => vm.macs.map((mac) => [`${vm.id} ${mac}`, signsOf(vm, mac)])));
   }
 
   gateways(vlanOf: (mac: string) => number | undefined): ReturnType<typeof gatewaysIn> {
-    return gatewaysIn([...this.#nics].map(([mac, signs]) => ({ ...signs, vlan: vlanOf(mac) ?? null })));
+    return gatewaysIn([...this.#nics.values()].map((signs) => ({ ...signs, vlan: vlanOf(signs.mac) ?? null })));
   }
 
   /** Returns undefined if the VM has no recent sample. */
