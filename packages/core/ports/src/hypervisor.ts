@@ -132,8 +132,9 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   /**
    * Returns the paths of images that running VMs write to, without asking QEMU or the storage. libvirt sends no event for an
    * external snapshot, after which a VM writes to another image. Busy VMs can be missing.
+   * @param only limits the answer to these VMs, because each takes one call.
    */
-  activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>>;
+  activeImages(signal: AbortSignal, only?: ReadonlySet<VmId>): Promise<ReadonlyMap<VmId, readonly string[]>>;
   /**
    * Returns the disks that these VMs have open, without asking QEMU or the storage. VMs that are off, absent or busy are
    * missing.

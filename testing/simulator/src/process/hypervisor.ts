@@ -349,11 +349,15 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     );
   }
 
-  async activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>> {
+  async activeImages(signal: AbortSignal, only?: ReadonlySet<VmId>): Promise<ReadonlyMap<VmId, readonly string[]>> {
     return await this.#ask(
       { name: "facts", doing: "list the images of its running VMs", signal },
       (host) =>
-        new Map([...host.copies].map(([id, { disks }]) => [id, [...disks.values()].map(({ ref }) => ref.path)])),
+        new Map(
+          [...host.copies]
+            .filter(([id]) => only?.has(id) !== false)
+            .map(([id, { disks }]) => [id, [...disks.values()].map(({ ref }) => ref.path)]),
+        ),
     );
   }
 

@@ -22,6 +22,8 @@ export interface HostProcesses {
   qemuPid(vm: VmId, signal: AbortSignal): Promise<Known<number | undefined>>;
   /** Returns the start of each VM's process by the VM's name: ISO 8601 in UTC, in whole seconds. */
   vmStartTimes(signal: AbortSignal): Promise<Known<ReadonlyMap<string, string>>>;
+  /** Returns a text for each active VM, by its name, that changes whenever its live definition does. */
+  vmRevisions(signal: AbortSignal): Promise<Known<ReadonlyMap<string, string>>>;
   /** Unknown if the list of processes may be incomplete. */
   services(signal: AbortSignal): Promise<Known<ServiceFacts>>;
 }

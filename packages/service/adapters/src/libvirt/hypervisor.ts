@@ -445,11 +445,11 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     return await this.#on("list its VMs with autostart", signal, async (line) => await autostartedVms(line, signal));
   }
 
-  async activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>> {
+  async activeImages(signal: AbortSignal, only?: ReadonlySet<VmId>): Promise<ReadonlyMap<VmId, readonly string[]>> {
     return await this.#on(
       "list the active images of its VMs",
       signal,
-      async (connection) => await activeImages(connection, signal),
+      async (connection) => await activeImages(connection, signal, only),
     );
   }
 

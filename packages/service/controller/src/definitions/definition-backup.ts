@@ -24,6 +24,7 @@ import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
+import { ImagePoll } from "./image-poll.ts";
 import { imagesOfRun } from "./images-of-run.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
@@ -38,7 +39,7 @@ const limits = {
   definitionRetentionMs: 30 * 86_400_000,
   /** Interval between reads of the images that running VMs use. */
   imagePollMs: 5_000,
-  /** Lengthens that interval in large clusters, because each VM takes one call. */
+  /** Lengthens that interval in large clusters, because each VM may take one call. */
   imagePollMsPerVm: 10,
   /** Timeout for a definition on another host. It must leave time to finish the read of the VM's own one. */
   otherCopyMs: 2_000,
@@ -46,12 +47,13 @@ const limits = {
   definitionsAtOnce: 50,
 } as const;
 
-type AskedWorld = Pick<World, "hypervisor" | "files" | "firmware" | "clock">;
+type AskedWorld = Pick<World, "hypervisor" | "files" | "firmware" | "processes" | "clock">;
 
 export class DefinitionBackup {
   readonly #world: AskedWorld;
   readonly #store: Definitions;
   readonly #folders: SharedFolders;
+  readonly #imagePoll: ImagePoll;
   readonly #lostWith: (vm: VmId) => HostName | undefined;
   readonly #bringAutostart: () => Promise<readonly VmId[]>;
   readonly second: SecondDefinitions;
@@ -94,6 +96,7 @@ export class DefinitionBackup {
     this.#store = store;
     this.#lostWith = lostWith;
     this.#folders = new SharedFolders(world, store);
+    this.#imagePoll = new ImagePoll(world);
     this.#bringAutostart = bringAutostart;
     this.second = second;
   }
@@ -124,7 +127,8 @@ export class DefinitionBackup {
     signal: AbortSignal,
   ): Promise<void> {
     const poll = async (): Promise<void> => {
-      if (isWanted()) await withOwnSignal(signal, async (own) => await this.#findSilentChanges(snapshot(), own));
+      if (isWanted())
+        await withOwnSignal(signal, async (own) => await this.#findSilentChanges(snapshot(), "changed", own));
     };
     const pauseMs = (): number =>
       isWanted()
@@ -201,7 +205,7 @@ export class DefinitionBackup {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
     const up = upAmong(hosts);
-    await this.#findSilentChanges({ hosts, vms }, signal);
+    await this.#findSilentChanges({ hosts, vms }, "all", signal);
     const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
     // The definition of a copy that a broken migration has left paused on its source is never read again.
     const usable = new Set(
@@ -267,7 +271,11 @@ export class DefinitionBackup {
    * libvirt sends no event for an external snapshot, after which a VM writes to another image, nor for a change of
    * autostart, with which a failed host would start a VM that already runs elsewhere.
    */
-  async #findSilentChanges(snapshot: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
+  async #findSilentChanges(
+    snapshot: Pick<Snapshot, "hosts" | "vms">,
+    which: "all" | "changed",
+    signal: AbortSignal,
+  ): Promise<void> {
     const up = upAmong(snapshot.hosts);
     const vms = snapshot.vms.filter(
       ({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen,
@@ -281,7 +289,7 @@ export class DefinitionBackup {
       const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
       const hypervisor = this.#world.hypervisor(host);
       const [images, autostarted] = await Promise.all([
-        tryRead(hypervisor.activeImages(bounded)),
+        tryRead(which === "all" ? hypervisor.activeImages(bounded) : this.#imagePoll.changed(host, own, bounded)),
         hypervisor.autostartedVms?.(bounded).catch(() => undefined),
       ]);
       for (const { id } of own)

@@ -54,6 +54,17 @@ export const simulatedProcesses = (line: HostLine): HostProcesses => ({
       const timestampOf = (ms: number): string => new Date(Math.floor((epochMs + ms) / 1_000) * 1_000).toISOString();
       return known(new Map([...copies.values()].map(({ vm, startedMs }) => [vm.name, timestampOf(startedMs)])));
     }),
+  vmRevisions: async (signal) =>
+    await line.ask(signal, ({ copies }) =>
+      known(
+        new Map(
+          [...copies.values()].map(({ vm, startedMs, disks }) => [
+            vm.name,
+            [startedMs, ...[...disks.values()].map(({ ref }) => ref.path)].join(" "),
+          ]),
+        ),
+      ),
+    ),
   services: async (signal) =>
     await line.ask(signal, (host) =>
       host.spec.hidesProcesses === true

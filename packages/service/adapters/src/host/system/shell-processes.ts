@@ -23,6 +23,17 @@ export const shellProcesses = (shell: HostShell): HostProcesses => ({
       status === 0 ? startTimesIn(stdout) : undefined,
     );
   },
+  // libvirt replaces this file after each change, so that a restarted daemon finds the current state.
+  vmRevisions: async (signal) => {
+    const command = ["find", "/run/libvirt/qemu", "-maxdepth", "1", "-name", "*.xml", "-printf", "%i:%s:%T@ %f\\n"];
+    return await askShell(shell, command, signal, ({ status, stdout }) =>
+      status === 0
+        ? new Map(
+            [...stdout.matchAll(/^([\d:.]+) (.+)\.xml$/gm)].map(([, revision = "", name = ""]) => [name, revision]),
+          )
+        : undefined,
+    );
+  },
   services: async (signal) =>
     await unknownOnError(async () =>
       servicesIn(await shell.run(servicesCommand, { timeoutMs: sharedLimits.shellMs, signal })),

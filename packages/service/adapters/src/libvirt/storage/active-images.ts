@@ -24,10 +24,12 @@ import { mayBeArriving } from "../vm-descriptions.ts";
 export async function activeImages(
   connection: Connection,
   signal: AbortSignal,
+  only?: ReadonlySet<VmId>,
 ): Promise<ReadonlyMap<VmId, readonly string[]>> {
   const spec = { doms: [], stats: statsGroups.state, flags: statsFlags.noWait };
   const { records } = await connection.call("connectGetAllDomainStats", spec, { signal });
-  const active = records.filter(({ params }) => {
+  const active = records.filter(({ dom, params }) => {
+    if (only?.has(vmId(dom.uuid)) === false) return false;
     const [state, reason] = [numberParam(params, "state.state"), numberParam(params, "state.reason")];
     return state !== domainState.shutoff && !mayBeArriving({ state, reason });
   });
