@@ -21,9 +21,9 @@ export const lastLine = (text: string): string => text.trim().split("\n").at(-1)
 
 export const linesIn = (text: string): readonly string[] => text.split("\n").filter((line) => line !== "");
 
-/** True if the last error message says that a path does not exist. */
+/** True if the last error message ends with the text of ENOENT or ENOTDIR. Programs in Rust add the number. */
 export const isAbsent = (stderr: string): boolean =>
-  /: (?:No such file or directory|Not a directory)$/.test(lastLine(stderr));
+  /: (?:No such file or directory|Not a directory)(?: \(os error \d+\))?$/.test(lastLine(stderr));
 
 export const bootIdCommand: readonly string[] = ["cat", "/proc/sys/kernel/random/boot_id"];
 

@@ -21,9 +21,9 @@ export const scriptAsRoot = (name: string, script: string, ...words: readonly st
   ...words,
 ];
 
-/** Matches the messages of a sudo that refuses a command, and of a shell that does not find sudo. */
+/** Matches the messages of a sudo or sudo-rs that refuses a command, and of a shell that does not find sudo. */
 export const isRootRefused = (stderr: string): boolean =>
-  /password is required|not allowed|not in the sudoers|not found/i.test(stderr);
+  /^sudo-rs:|(?:password|authentication) is required|not allowed|not in the sudoers|afraid|not found/im.test(stderr);
 
 /** Matches the messages of programs that may not open a file. */
 export const isDenied = (text: string): boolean => /permission denied/i.test(text);

@@ -106,14 +106,14 @@ case $manager in
     audit=$(dpkg --audit) || [ -n "$audit" ] || exit 1
     [ -z "$audit" ] || ! apt-get -qq check 2>&1 | grep "Could not get lock" >&2 || exit 1
     echo "$audit" ;;
-  dnf) dnf -q check --duplicates 2>/dev/null | grep "is a duplicate with" ;;
+  dnf) audit=$(dnf -q check --duplicates) || { [ -n "$audit" ] || exit 1; echo "$audit"; } ;;
 esac
 echo "== inhibitors"
 [ ! -d /run/systemd/system ] || COLUMNS=1000 systemd-inhibit --list --no-pager 2>/dev/null`;
 
 /**
  * apt-get ends with 0 after a failed download unless `Error-Mode` is set. The section `newer` includes held packages.
- * zypper's dry run installs nothing, so its agreement to licenses has no effect.
+ * dnf5 has another option for them. zypper's dry run installs nothing, so its agreement to licenses has no effect.
  */
 const askUpdates = `
 echo "== updates"
@@ -126,7 +126,9 @@ case $manager in
 esac
 echo "== newer"
 case $manager in
-  dnf) dnf -q --disableexcludes=all --disableplugin=versionlock check-update ;;
+  dnf)
+    dnf -q --disableexcludes=all --disableplugin=versionlock check-update
+    case $? in 0 | 100) ;; *) dnf -q "--setopt=disable_excludes=*" check-update ;; esac ;;
   zypper) zypper -n --no-refresh list-updates --all ;;
 esac 2>/dev/null
 echo "== plan"

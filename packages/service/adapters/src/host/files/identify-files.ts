@@ -15,6 +15,7 @@ import {
   unknownOnError,
 } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
+import { areUnlisted, isMissing, mayMeanMissing } from "../../shell/missing-path.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 import { mountOf } from "./mounts.ts";
 
@@ -50,15 +51,17 @@ export async function readInodes(
   return await unknownOnError<ReadonlyMap<string, Inode>>(async () => {
     const inodes = new Map<string, Inode>();
     for (let at = 0; at < paths.length; at += pathsAtOnce) {
-      const command = ["stat", "-L", "-c", `${statFields} %n`, ...paths.slice(at, at + pathsAtOnce)];
-      const answer = await runAllowed(shell, command, signal);
-      const errors = linesIn(answer.stderr).filter((line) => line.startsWith("stat: "));
-      // A missing file has no inode. Any other error leaves the question open.
-      const error = errors.find((line) => !isAbsent(line));
-      if (answer.status !== 0 && (error !== undefined || errors.length === 0 || neverRan.includes(answer.status)))
-        return unknown(error ?? errorOutputOf(answer));
+      const asked = paths.slice(at, at + pathsAtOnce);
+      const answer = await runAllowed(shell, ["stat", "-L", "-c", `${statFields} %n`, ...asked], signal);
+      if (neverRan.includes(answer.status)) return unknown(errorOutputOf(answer));
       for (const [, fields = "", path = ""] of answer.stdout.matchAll(/(\S+) ([^\n]+)/g))
         inodes.set(path, inodeIn(fields));
+      // A missing file has no inode. Any other error leaves the question open.
+      const errors = linesIn(answer.stderr).filter((line) => line.startsWith("stat: "));
+      if (answer.status === 0 || (errors.length > 0 && errors.every(isAbsent))) continue;
+      const failed = asked.filter((path) => !inodes.has(path));
+      if (!mayMeanMissing(answer.stderr) || !(await areUnlisted(shell, failed, signal)))
+        return unknown(errors.find((line) => !isAbsent(line)) ?? errorOutputOf(answer));
     }
     return known(inodes);
   });
@@ -74,8 +77,7 @@ function inodeIn(fields: string): Inode {
 async function placeOf(shell: HostShell, path: string, signal: AbortSignal): Promise<ImagePlace> {
   if (!path.startsWith("/")) return { kind: "unseen", why: "this kind of storage has no path" };
   const answer = await runAllowed(shell, ["stat", "-L", "-c", statFields, path], signal);
-  if (isAbsent(answer.stderr) && !neverRan.includes(answer.status))
-    return { kind: "absent", by: "no such file or directory" };
+  if (await isMissing(shell, path, answer, signal)) return { kind: "absent", by: "no such file or directory" };
   const [device = "", inode = "", bytes = "", mode = "", major = "", minor = "", modified] = answer.stdout
     .trim()
     .split(":");

@@ -1,7 +1,7 @@
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
-import { isAbsent } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
+import { isMissing } from "../../shell/missing-path.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 
 const prefix = ".trunkline-";
@@ -23,7 +23,7 @@ export const shellMarkers = (shell: HostShell): Pick<HostFiles, "createMarker" |
       if (attempt > 0) await shell.run(["sleep", "1"], { timeoutMs: sharedLimits.shellMs, signal });
       const found = await runAllowed(shell, ["stat", "-c", "%i", path], signal);
       if (found.status === 0) return { isFound: true, inode: found.stdout.trim() };
-      if (!isAbsent(found.stderr)) return { isFound: undefined };
+      if (!(await isMissing(shell, path, found, signal))) return { isFound: undefined };
     }
     return { isFound: false };
   },

@@ -1,8 +1,9 @@
 import { TrunklineError, messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { QemuUserFiles } from "@trunkline/ports";
-import { errorOutputOf, isAbsent, knownOr, neverRan, unknownOnError } from "../../shell/commands.ts";
+import { errorOutputOf, knownOr, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { isMissing } from "../../shell/missing-path.ts";
 import { qemuUserScript, runAllowed, scriptAsRoot } from "../../shell/privileges.ts";
 
 /** `set -C` refuses an existing file, which qemu-img would overwrite. */
@@ -29,8 +30,8 @@ export function qemuUserFiles(shell: HostShell): QemuUserFiles {
     exists: async (path, signal) =>
       await unknownOnError(async () => {
         const answer = await runAllowed(shell, ["stat", "--", path], signal);
-        const isMissing = isAbsent(answer.stderr) && !neverRan.includes(answer.status);
-        return knownOr(answer.status === 0 ? true : isMissing ? false : undefined, answer);
+        const isAbsent = await isMissing(shell, path, answer, signal);
+        return knownOr(answer.status === 0 ? true : isAbsent ? false : undefined, answer);
       }),
   };
 }

@@ -91,7 +91,7 @@ export function shellFiles(shell: HostShell): HostFiles {
       await ask(["qemu-img", "check", "-U", "--output=json", path], signal, ({ stdout }) => mappedShareIn(stdout)),
     flush: async (path, signal) =>
       await unknownOnError<true>(async () => {
-        const own = await runAllowed(shell, ["sync", path], signal, limits.flushImageMs);
+        const own = await runAllowed(shell, flushCommand(path), signal, limits.flushImageMs);
         // A user who may not open the file may still flush all file systems.
         const answer = isDenied(own.stderr)
           ? await shell.run(["sync"], { timeoutMs: limits.flushImageMs, signal })
@@ -100,13 +100,22 @@ export function shellFiles(shell: HostShell): HostFiles {
       }),
     flushDefinitions: async (signal) =>
       await ask<true>(
-        ["sync", "/etc/libvirt/qemu"],
+        flushCommand("/etc/libvirt/qemu"),
         signal,
         ({ status }) => (status === 0 ? true : undefined),
         limits.flushDefinitionsMs,
       ),
   };
 }
+
+/** The sync of uutils flushes all file systems, even if it gets a path. Ubuntu has that of GNU as gnusync. */
+const flushCommand = (path: string): readonly string[] => [
+  "sh",
+  "-c",
+  'command -v gnusync >/dev/null && exec gnusync "$1"; exec sync "$1"',
+  "flush",
+  path,
+];
 
 async function tryOpen(
   shell: HostShell,

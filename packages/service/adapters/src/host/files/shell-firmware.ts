@@ -4,6 +4,7 @@ import type { VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { FirmwareFiles } from "@trunkline/ports";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { isMissing } from "../../shell/missing-path.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 
 export function shellFirmware(shell: HostShell): FirmwareFiles {
@@ -14,7 +15,7 @@ export function shellFirmware(shell: HostShell): FirmwareFiles {
       const { status, stdout, stderr } = await run(["base64", "-w", "0", path], signal);
       if (status === 0) return { kind: "read", base64: stdout.trim() };
       const why = stderr.trim() || `${path} cannot be read`;
-      return { kind: why.endsWith("No such file or directory") ? "absent" : "failed", why };
+      return { kind: (await isMissing(shell, path, { status, stderr }, signal)) ? "absent" : "failed", why };
     },
     writeUefiVariables: async ({ path, base64 }, signal) => {
       // The file has 512 KiB, mostly zeros. Compressed, it fits into a command-line argument.

@@ -5,6 +5,7 @@
 import type { Known } from "@trunkline/migration";
 import { knownOr, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
+import { storageErrors } from "../../shell/missing-path.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 
 const limits = {
@@ -20,7 +21,7 @@ export async function storageAnswers(
   how?: "without error",
 ): Promise<Known<boolean>> {
   return await unknownOnError(async () => {
-    const command = ["sh", "-c", scriptFor(location), "storage-test", location];
+    const command = ["sh", "-c", scriptFor(location), "storage-test", location, readScript];
     const answer = await runAllowed(shell, command, signal, limits.answerS * 1_000 + limits.shellMs);
     const results: Readonly<Record<string, boolean>> = { answers: true, fails: how === undefined, silent: false };
     return knownOr(results[answer.stdout.trim()], answer);
@@ -33,17 +34,25 @@ function scriptFor(location: string): string {
   return location.startsWith("nbd:") ? nbdScript : uriScript;
 }
 
-const readErrors = "Input/output error|Stale file handle|not connected|No such device|Host is down";
-const readWords = "of=/dev/null bs=4096 count=1 iflag=direct";
+const ddWords = "of=/dev/null bs=4096 count=1 iflag=direct";
 
 /**
- * A process that waits for a block device cannot be killed. So no second reader starts while one has waited for ten
- * seconds or more. `stat -f` always asks the server of a network file system, also if the file is empty.
+ * `stat -f` always asks the server of a network file system, also if the file is empty. The dd of uutils cannot read
+ * past the cache, because its buffer is not aligned, so qemu-io is the second reader.
  */
+const readScript = [
+  `errors=$({ stat -fL "$0" && { dd if="$0" ${ddWords} || { [ -f "$0" ] && [ ! -s "$0" ]; } ||`,
+  'qemu-io -rUn -f raw -c "read 0 512" "$0"; }; } 2>&1); status=$?;',
+  `echo "$errors" | grep -qE "${storageErrors}" && exit 4; test -r "$0" || exit 3; [ $status = 0 ] || exit 5`,
+].join(" ");
+
+/** A process that waits for a block device cannot be killed. So no second reader starts while one has waited for ten seconds or more. */
 const pathScript = [
-  `timeout 2 ps -eo etimes=,args= 2>/dev/null | grep -E "^ *[0-9]{2,} dd " | grep -qF " dd if=$1 ${readWords}" && { echo silent; exit; };`,
-  `timeout -s KILL ${limits.answerS} sh -c "{ stat -fL \\"\\$0\\"; dd if=\\"\\$0\\" ${readWords}; } 2>&1 | grep -qE \\"${readErrors}\\" && exit 4; test -r \\"\\$0\\" || exit 3" "$1" >/dev/null 2>&1;`,
-  'case $? in 0) echo answers;; 4) echo fails;; 124|137) echo silent;; 3) echo "$1: Permission denied, or no such file" >&2; exit 1;; *) exit 127;; esac',
+  'timeout 2 ps -eo etimes=,args= 2>/dev/null | grep -E "^ *[0-9]{2,} (dd|qemu-io) " | sed "s/^ *[0-9]* //" |',
+  `grep -qxF -e "dd if=$1 ${ddWords}" -e "qemu-io -rUn -f raw -c read 0 512 $1" && { echo silent; exit; };`,
+  `timeout -s KILL ${limits.answerS} sh -c "$2" "$1" >/dev/null 2>&1;`,
+  'case $? in 0) echo answers;; 4) echo fails;; 124|137) echo silent;; 3) echo "$1: Permission denied, or no such file" >&2; exit 1;;',
+  '5) echo "$1 cannot be read without the cache" >&2; exit 1;; *) exit 127;; esac',
 ].join(" ");
 
 /** QEMU waits for a target that refuses connections, too. A refused login is an answer. */

@@ -2,8 +2,8 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, Virtiofsd } from "@trunkline/migration";
 import type { HostResources, PathStatus, ResourceFacts, ResourceRequest } from "@trunkline/ports";
-import { isAbsent } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
+import { isMissing } from "../../shell/missing-path.ts";
 import { askHost, problemIn } from "./host-questions.ts";
 import type { HostAnswer, HostQuestion } from "./host-questions.ts";
 
@@ -36,6 +36,12 @@ export async function readResources(
   };
   const printed = <Found>(question: HostQuestion, read: (text: string) => Found): Known<Found> =>
     parsed(question, ({ status, text }) => (status === 0 ? read(text) : undefined));
+  const statusOf = async (path: string): Promise<Known<PathStatus>> => {
+    if (!isAbsolute(path)) return unknown("the path is not absolute");
+    const answer = parsed(path, ({ status, text }) => ({ status, stderr: text }));
+    if (answer.known && (await isMissing(shell, path, answer.value, signal))) return known({ exists: false });
+    return printed(path, (text) => ({ exists: true, bytes: /^\d+$/.test(text) ? Number(text) : undefined }));
+  };
   const listening = (): ResourceFacts["listening"] => {
     const addresses = printed("addresses", addressesIn);
     const ports = printed("listening", (text) => ({ ports: portsIn(text, "tcp"), udpPorts: portsIn(text, "udp") }));
@@ -50,19 +56,12 @@ export async function readResources(
     }),
     ...(facts.includes("listening") && { listening: listening() }),
     ...(facts.includes("vsockIds") && { vsockIds: printed("vsock", vsockIdsIn) }),
-    paths: new Map(
-      paths.map((path) => [path, isAbsolute(path) ? parsed(path, pathStatusIn) : unknown("the path is not absolute")]),
-    ),
+    paths: new Map(await Promise.all(paths.map(async (path) => [path, await statusOf(path)] as const))),
     virtiofsds: programs.map((question) => printed(question, readVirtiofsd)),
   };
 }
 
 const isAbsolute = (path: string): path is `/${string}` => path.startsWith("/");
-
-function pathStatusIn({ status, text }: HostAnswer): PathStatus | undefined {
-  if (status === 0) return { exists: true, bytes: /^\d+$/.test(text) ? Number(text) : undefined };
-  return isAbsent(text) ? { exists: false } : undefined;
-}
 
 /** Matches `guest-cid=3` and the JSON format `guest-cid":3`. */
 const vsockIdsIn = (text: string): readonly number[] =>

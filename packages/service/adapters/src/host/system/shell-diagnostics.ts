@@ -28,7 +28,7 @@ export function shellDiagnostics(shell: HostShell): HostDiagnostics {
       // The first command includes the login, which would distort the measurement.
       await runsCommands(shell, limits.commandMs, signal);
       const askedAt = Date.now();
-      return await ask(["date", "+%s%3N"], signal, (answer) => skewIn(answer, askedAt, Date.now()));
+      return await ask(["date", "+%s.%N"], signal, (answer) => skewIn(answer, askedAt, Date.now()));
     },
     pingAccess: async (signal) =>
       await unknownOnError<PingAccess>(async () => {
@@ -52,7 +52,7 @@ export function shellDiagnostics(shell: HostShell): HostDiagnostics {
 /** The host read its clock between `askedAt` and `answeredAt`. Only a difference outside this range is skew. */
 function skewIn(answer: ShellResult, askedAt: number, answeredAt: number): Known<number> {
   if (answer.status !== 0) return unknown(whyOf(answer));
-  const theirs = Number(answer.stdout.trim());
+  const theirs = Math.floor(Number(/^\d+\.\d+$/.exec(answer.stdout.trim())?.[0]) * 1_000);
   if (Number.isSafeInteger(theirs) && theirs !== 0) return known(Math.max(0, askedAt - theirs, theirs - answeredAt));
   return unknown(
     `the date command of the host printed ${JSON.stringify(answer.stdout.slice(0, limits.messageLength))}`,
