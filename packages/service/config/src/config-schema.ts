@@ -122,6 +122,17 @@ export const configSchema = z
       })
       .prefault({})
       .describe("How many migrations run side by side."),
+    migration: z
+      .strictObject({
+        tls: z
+          .enum(["off", "opportunistic", "required"])
+          .default("off")
+          .describe(
+            "Encryption of all live migrations between libvirt hosts. Hosts and single migrations can only be stricter. Needs certificates on the hosts.",
+          ),
+      })
+      .prefault({})
+      .describe("Rules for every migration; trunkline help security explains the certificates."),
     balance: z
       .strictObject({
         automation: z

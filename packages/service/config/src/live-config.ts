@@ -21,11 +21,22 @@ export interface LiveValue extends ConfigValue {
   readonly isChangeable: boolean;
 }
 
-const groups = ["balance", "power", "failover", "storage", "network", "pools", "alarms", "updates"] as const;
+const groups = [
+  "balance",
+  "power",
+  "failover",
+  "storage",
+  "network",
+  "pools",
+  "alarms",
+  "updates",
+  "migration",
+] as const;
 type Group = (typeof groups)[number];
 
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
 export const changeable: ReadonlySet<string> = new Set([
+  "migration.tls",
   "balance.automation",
   "balance.threshold",
   "balance.maxMoves",
@@ -117,6 +128,7 @@ export class LiveConfig {
   }
 
   readonly balance: ServiceConfig["balance"] = this.#view("balance");
+  readonly migration: ServiceConfig["migration"] = this.#view("migration");
   readonly power: ServiceConfig["power"] = this.#view("power");
   readonly failover: ServiceConfig["failover"] = this.#view("failover");
   readonly network: ServiceConfig["network"] = this.#view("network");

@@ -11,6 +11,7 @@ import type { PoolSettings } from "./rules/cpu-enforcer.ts";
 import type { RetentionSettings } from "./tasks/retention.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import type { NetworkSettings } from "./network/measurements.ts";
+import type { AutomationPolicy } from "./moves/judged-move.ts";
 
 export interface ServiceOptions {
   readonly world: World;
@@ -32,6 +33,7 @@ export interface ServiceOptions {
   readonly failover?: FailoverConfig;
   /** If absent, disks move only on request. */
   readonly storage?: StorageSettings;
+  readonly migration?: Pick<AutomationPolicy, "tls">;
   /** If absent, resource pools affect only placement. */
   readonly pools?: PoolSettings;
   /** If absent, traffic is not sampled. */

@@ -94,6 +94,7 @@ import { StartPlanner } from "./vms/start-planner.ts";
 import { VmDefinitions } from "./vms/vm-definitions.ts";
 import { VmInspector } from "./vms/vm-inspector.ts";
 import { VmPower } from "./vms/vm-power.ts";
+import { livePolicy } from "./moves/judged-move.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -181,7 +182,8 @@ export class Service implements ControlPlane {
     const vlanProofs = new VlanProofCache(world, world.knowledge);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
-    const policy = options.balance ?? manualBalance;
+    const balanceSettings = options.balance ?? manualBalance;
+    const policy = livePolicy(balanceSettings, options.migration);
     const facts = new PlacementFacts({
       world,
       surveyed: () => collector.current(),
@@ -326,7 +328,7 @@ export class Service implements ControlPlane {
       batches,
       snapshot: allHosts,
       batchRequests,
-      settings: policy,
+      settings: balanceSettings,
       isUpdating,
     });
     const quarantine = new QuarantineController({ world, log, intents, outlivesProcess, snapshot: ownHosts, balance });
@@ -334,7 +336,7 @@ export class Service implements ControlPlane {
       world,
       store,
       vlanProofs,
-      policy,
+      policy: balanceSettings,
       log,
       intents,
       snapshot: ownHosts,

@@ -63,6 +63,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     takesOver: options.takesOver === true,
     collector: options.collector,
     balance: settings?.balance ?? config.balance,
+    migration: settings?.migration ?? config.migration,
     power: settings?.power ?? config.power,
     failover: settings?.failover ?? config.failover,
     network: settings?.network ?? config.network,

@@ -85,7 +85,7 @@ export async function embedService(
 /** Applies the stored settings, except those that turn automation on: no command may claim that something acts for it. */
 async function commandConfig({ intents }: Store): Promise<ServiceConfig> {
   const defaults = readConfig(undefined);
-  const { balance, power, failover, storage, updates, network, pools } = await LiveConfig.open(
+  const { balance, power, failover, storage, updates, network, pools, migration } = await LiveConfig.open(
     defaults,
     new Set(),
     intents,
@@ -100,6 +100,7 @@ async function commandConfig({ intents }: Store): Promise<ServiceConfig> {
     updates: { ...updates, automation: defaults.updates.automation },
     network,
     pools,
+    migration,
   };
 }
 

@@ -89,6 +89,24 @@ END
   });
 });
 
+it("dnf5: finds half installed and excluded packages, and a failed check is no success", () => {
+  const dnf5 = (check: string): void =>
+    program(
+      "dnf",
+      `case "$*" in
+*--duplicates) ${check} ;;
+*--disableexcludes*) exit 2 ;;
+*disable_excludes*) echo Upgrades; echo "demo.noarch 3-1 r"; exit 100 ;;
+esac`,
+    );
+  dnf5("true");
+  expect(read("dnf")).toMatchObject({ problems: [], keptBack: ["demo"] });
+  dnf5(`echo demo-0:1-1.noarch; echo ' duplicate with "demo-0:2-1.noarch"'; exit 1`);
+  expect(read("dnf")).toMatchObject({ problems: [expect.stringContaining("half installed (demo-0:1-1.noarch)")] });
+  dnf5("exit 1");
+  expect(() => read("dnf")).toThrow("Command failed");
+});
+
 it("dnf: exit code 100 means that updates wait; a missing plugin is no reason to reboot", () => {
   program(
     "dnf",

@@ -47,7 +47,7 @@ export async function judgeMove(
   const known = vm.power === "paused" ? [noWrites] : measured;
   const isWatched = known.length === 0 && vm.power === "running";
   const firstSample = isWatched ? dirtyRate.measure(vm.host, vm.id, firstSampleMs, signal) : Promise.resolve(known);
-  const stream = streamOf(world.inventory, asked);
+  const stream = streamOf(context, asked);
   const { copy, again, ...judged } = await judgeVm(
     context,
     { ...question, purpose: "migration", stream },
@@ -140,7 +140,7 @@ async function planLiveCopy(
         ...plan,
         // Post-copy needs a running guest, and the controller's own VM is migrated peer-to-peer whatever the request says.
         ...(isPaused || request.driver === "peer-to-peer" ? { postCopy: undefined } : {}),
-        tls: securityOf(world.inventory, request),
+        tls: securityOf(context, request),
         ...networkOf(world.inventory, request.target, facts),
       },
     },
@@ -159,20 +159,20 @@ function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { 
   return hasChoice && targetAddress !== undefined ? { targetAddress } : {};
 }
 
-function streamOf(inventory: Inventory, request: MoveRequest): StreamFacts {
+function streamOf(context: MoveContext, request: MoveRequest): StreamFacts {
   const { mode, allowPostCopy, compress, connections = 1 } = request;
-  const policy = postCopyPolicyOf(inventory, request);
+  const policy = postCopyPolicyOf(context.world.inventory, request);
   const mayPostCopy = policy !== "never" && (mode === "postcopy" || allowPostCopy === true || policy === "allowed");
   return {
-    isEncrypted: securityOf(inventory, request) !== "off",
+    isEncrypted: securityOf(context, request) !== "off",
     mayPostCopy,
     isSingleConnection: mayPostCopy || compress === true || connections === 1,
   };
 }
 
-function securityOf({ hosts }: Inventory, { tls = "off", source, target }: MoveRequest): StreamSecurity {
-  const ends = hosts.filter(({ name }) => name === source || name === target);
-  const asked = [tls, ...ends.map(({ migration }) => migration?.tls ?? "off")];
+function securityOf({ world, policy }: MoveContext, { tls = "off", source, target }: MoveRequest): StreamSecurity {
+  const ends = world.inventory.hosts.filter(({ name }) => name === source || name === target);
+  const asked = [tls, policy.tls, ...ends.map(({ migration }) => migration?.tls ?? "off")];
   return asked.includes("required") ? "required" : asked.includes("opportunistic") ? "opportunistic" : "off";
 }
 

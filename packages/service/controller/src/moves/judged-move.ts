@@ -55,6 +55,8 @@ export interface AutomationPolicy {
   /** Automatic migrations may lead to a host with an older QEMU. */
   readonly olderQemu?: boolean;
   readonly memoryOvercommit?: number;
+  /** The least encryption of every live migration. */
+  readonly tls?: MoveRequest["tls"];
 }
 
 export interface RateOffers {
@@ -72,3 +74,9 @@ export interface LinkUser {
   readonly askedBps?: number;
   readonly connections?: number;
 }
+
+/** The settings can change while the controller runs, so the policy reads them at each use. */
+export const livePolicy = (
+  balance: AutomationPolicy,
+  migration: Pick<AutomationPolicy, "tls"> = {},
+): AutomationPolicy => Object.create(balance, { tls: { get: () => migration.tls } }) as AutomationPolicy;
