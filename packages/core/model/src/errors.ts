@@ -40,6 +40,10 @@ export const errorTable = {
       "The name, address or VLAN matches nothing in the fabric, several endpoints, or a switch that Trunkline cannot change.",
     hint: "List them with: trunkline fabric show",
   },
+  "plan.changed": {
+    meaning: "A migration that the dry run has shown is no longer possible.",
+    hint: "Repeat the dry run to see the new plan.",
+  },
   "fabric.changed": {
     meaning: "The port was changed by somebody else, or the requested VLANs are unknown, so the fix was not applied.",
     hint: "Check the fabric again with: trunkline fabric check",

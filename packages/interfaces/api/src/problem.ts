@@ -37,6 +37,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "fabric.import": 400,
   "fabric.unknown": 404,
   "fabric.changed": 409,
+  "plan.changed": 409,
   "fabric.not-applied": 409,
   "host.unknown": 404,
   "host.unreachable": 409,

@@ -26,6 +26,7 @@ async function hostAfter(
   subject: keyof typeof subjects,
   hasPreview: boolean,
   newcomerMiB: number,
+  requests = 1,
 ): Promise<readonly string[]> {
   const clock = new VirtualClock();
   const names = ["h1", "h2", "h3"];
@@ -60,8 +61,10 @@ async function hostAfter(
     await service.start();
     if (hasPreview) await subjects[subject].preview(service);
     await service.vms.power(cluster.vm("newcomer").id, { action: "start", host: h2 }, "ann", never);
-    await subjects[subject].act(service);
-    await clock.sleep(120_000, never);
+    for (let request = 0; request < requests; request += 1) {
+      await subjects[subject].act(service).catch((error: unknown) => expect(error).toMatchObject({ code: "plan.changed" }));
+      await clock.sleep(120_000, never);
+    }
     await service.stop(AbortSignal.abort());
   };
   await clock.run(play());
@@ -70,10 +73,11 @@ async function hostAfter(
 }
 
 test.each(["evacuation", "rule"] as const)(
-  "%s: the previewed target holds while it can take the VM",
+  "%s: the VM goes to the previewed target, or stays until the next request",
   async (subject) => {
     expect(await hostAfter(subject, true, 4_096)).toEqual(["h2"]);
     expect(await hostAfter(subject, false, 4_096)).toEqual(["h3"]);
-    expect(await hostAfter(subject, true, 14_000)).toEqual(["h3"]);
+    expect(await hostAfter(subject, true, 14_000)).toEqual(["h1"]);
+    expect(await hostAfter(subject, true, 14_000, 2)).toEqual(["h3"]);
   },
 );

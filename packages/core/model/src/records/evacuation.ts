@@ -92,7 +92,7 @@ export const evacuationSchema = record("Evacuation", {
   previewed: z
     .array(z.object({ vm: vmIdText, target: hostNameText }))
     .optional()
-    .describe("The targets that the dry run has shown. A VM gets another one only if its own cannot take it."),
+    .describe("The targets that the dry run has shown. A VM gets another one only after a failed attempt."),
   lastChoices: z
     .array(hostNameText)
     .optional()

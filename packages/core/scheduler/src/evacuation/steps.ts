@@ -448,17 +448,15 @@ function chooseTargets(
     return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
   });
   const shown = new Map(previewed.map(({ vm, target }) => [vm, target]));
-  const isLastChoice = (vm: VmId, target: HostName): boolean => {
-    // Another host may do better than the host of the last failed attempt.
-    const failed = observer.lastTarget(waiting.get(vm)) ?? null;
-    return failed === null && shown.has(vm)
-      ? target !== shown.get(vm)
-      : target === failed || lastChoices.includes(target);
-  };
+  const failedOn = (vm: VmId): HostName | undefined => observer.lastTarget(waiting.get(vm));
+  // Another host may do better than the host of the last failed attempt.
+  const isLastChoice = (vm: VmId, target: HostName): boolean => target === failedOn(vm) || lastChoices.includes(target);
   const { moves, blocked, questions } = placeVms(
     leaving,
     () => new Rooms(snapshot, current, leaving),
     (vm, target) => {
+      const accepted = failedOn(vm) === undefined ? shown.get(vm) : undefined;
+      if (accepted !== undefined && target !== accepted) return { checks: [notShown(target)], predicted: noPrediction };
       const verdict = verdictOf(vm, target);
       const isRefused = !isBlocked(verdict?.checks ?? []) && waiting.get(vm)?.refusedBy?.includes(target) === true;
       return isRefused ? { checks: [observer.refusal(vm, target)], predicted: noPrediction } : verdict;
@@ -489,5 +487,12 @@ function chooseTargets(
     ),
   };
 }
+
+const notShown = (target: HostName): CheckResult => ({
+  rule: "plan.changed",
+  severity: "block",
+  subject: target,
+  message: `${target} was not in the accepted plan, so request the maintenance again for a new plan`,
+});
 
 const isNotAskedYet = ({ reach }: Snapshot["hosts"][number]): boolean => reach.kind === "not-asked-yet";

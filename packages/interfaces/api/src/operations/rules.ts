@@ -22,6 +22,7 @@ export const ruleOperations = operationsOf({
     body: newRuleBody,
     answers: { 200: rulePreviewSchema, 201: ruleStatusSchema },
     errors: [
+      "plan.changed",
       "rule.exists",
       "rule.unknown",
       "rule.invalid",

@@ -112,9 +112,9 @@ export class BalanceLoop implements BalancePlane {
     );
   }
 
-  /** @param rules replaces the current rules. */
-  async planWith(rules: readonly Rule[], spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan> {
-    return await this.#planOf(spec, signal, { rules });
+  /** @param rules replaces the current rules. @param only the migrations that the plan may contain. */
+  async planWith(rules: readonly Rule[], spec: BalanceSpec, signal: AbortSignal, only?: PreviewedMoves): Promise<BalancePlan> {
+    return await this.#planOf(spec, signal, { rules }, only);
   }
 
   /** True if a migration of this loop no longer helps. The queue asks right before the migration starts. */
@@ -136,10 +136,10 @@ export class BalanceLoop implements BalancePlane {
     return !isStillUseful({ ...expected, arrivals, resting: new Map() }, settings.threshold, { vm, target }, later);
   }
 
-  async #planOf(spec: BalanceSpec, signal: AbortSignal, other: Partial<Snapshot> = {}): Promise<BalancePlan> {
+  async #planOf(spec: BalanceSpec, signal: AbortSignal, other: Partial<Snapshot> = {}, only?: PreviewedMoves): Promise<BalancePlan> {
     const expected = await this.#expected({ ...this.#history.smooth(this.#options.snapshot()), ...other });
     const { watchMs } = this.#options.settings;
-    return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs }, spec, signal);
+    return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs, only }, spec, signal);
   }
 
   async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "spreadMemory">> {

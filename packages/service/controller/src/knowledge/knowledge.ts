@@ -53,6 +53,8 @@ export class Knowledge {
   /** By the name of the switch or host. `StoredReadings` keeps them for the next process. */
   readonly readings = new Map<string, DeviceReading>();
   readonly hostNetworks = new Map<HostName, { readonly atMs: number; readonly network: HostNetwork }>();
+  /** The last complete reading of each host's bridges. A restart compares its target with that of the failed host. */
+  readonly bridges = new Map<HostName, HostNetworking>();
   /** The last test of each network between two hosts, and the failed tests that nothing has disproved. */
   readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
   /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */

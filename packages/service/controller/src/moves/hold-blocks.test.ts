@@ -17,7 +17,7 @@ const afterFailure = facts({
 test.each([
   ["holds the block of its plan", [[block]], 1, 1],
   ["is free after a plan without the block", [[block], []], 1, 0],
-  ["ignores a plan that is older than an hour", [[block]], 61, 0],
+  ["holds the block however old the plan is", [[block]], 10_000, 1],
 ])("a restart that cannot read the failed host %s", async (_, plans, minutes, count) => {
   const clock = new VirtualClock();
   const memory = { world: withKnowledge({ clock } as unknown as World), journal: { pageMoves: async () => [] } };

@@ -9,8 +9,6 @@ import type { InformedWorld } from "../knowledge/knowledge.ts";
 const limits = {
   /** Number of the VM's migrations that are searched for the last one to the same target. */
   earlierMoves: 20,
-  /** A restart ignores older blocks from the failover plan, because no operator can accept them during a failover. */
-  restartBlockMs: 3_600_000,
 } as const;
 
 export interface BlockMemory {
@@ -39,8 +37,7 @@ export async function holdBlocks(
   let earlier = knowledge.blocks.get(key);
   if (purpose === "migration" && rulesInDoubt(facts).length > 0)
     earlier ??= knowledge.readings.get(target)?.blocks?.[vm.id] ?? (await lastChecks(journal, facts));
-  const isExpired = purpose === "restart" && Date.parse(at) - Date.parse(earlier?.at ?? at) > limits.restartBlockMs;
-  const held = earlier === undefined || isExpired ? [] : heldBlocks(facts, current, earlier);
+  const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
   if (purpose === "restart" && !facts.sourceHost.known) return held;
   const checks = [...current, ...held].filter(
     ({ rule, severity }) => severity === "block" && propertiesOf(rule).block === "held",

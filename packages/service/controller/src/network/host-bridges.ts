@@ -45,13 +45,9 @@ async function readNetworking(
     reader === undefined ? unknown(noShell) : tryRead(reader.links(signal)),
     switchedBridges(reading, host, reader, signal),
   ]);
-  return {
-    ...bridgesOf(host, switched, links, world.inventory.links),
-    networks,
-    devices: devicesOf(links),
-    links,
-    earlierLinks: world.knowledge.recordLinks(host, links),
-  };
+  const found = { ...bridgesOf(host, switched, links, world.inventory.links), networks, devices: devicesOf(links) };
+  if (links.known && networks.known) world.knowledge.bridges.set(host, found);
+  return { ...found, links, earlierLinks: world.knowledge.recordLinks(host, links) };
 }
 
 async function switchedBridges(

@@ -16,6 +16,8 @@ import { unmatchedNames } from "./unmatched-names.ts";
 import type { NamingSettings } from "./unmatched-names.ts";
 
 const limits = {
+  /** Time limit for checking the migrations of a dry run again. */
+  planMs: 120_000,
   /** Maximum number of rules, because every plan checks all of them. */
   rules: 1_000,
   ruleMoves: 200,
@@ -123,14 +125,13 @@ export class RuleController implements RulePlane {
   async preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview> {
     await this.#options.cluster.observe(signal);
     const rule = this.#ruleOf(spec, "preview");
-    const rules = [...this.#rules.all().filter(({ name }) => name !== rule.name), rule];
+    const rules = this.#rulesWith(rule);
     const before = new Map(this.#statusesWith(this.#rules.all()).map((status) => [status.rule.name, status.state]));
     const after = this.#statusesWith(rules);
     const others = after.filter((one) => one.rule.name !== rule.name && before.get(one.rule.name) !== one.state);
     const status = after.find((one) => one.rule.name === rule.name);
     assert(status !== undefined, "a rule has a status");
-    // Lowest balance level that applies rules of this kind.
-    const wanted = { threshold: spec.level === "must" ? 1 : 2, maxMoves: limits.ruleMoves } as const;
+    const wanted = planSpecOf(rule);
     const { balance } = this.#options;
     const plan = await balance.planWith(this.#withImported(rules), wanted, signal);
     const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
@@ -169,10 +170,30 @@ export class RuleController implements RulePlane {
 
   async #put(rule: Rule, change: "added" | "changed" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
     const harm = this.#harmOf(rule);
+    const shown = rule.isEnabled ? this.#previews.take(subjectOf(rule)) : undefined;
+    if (shown !== undefined) await this.#refuseChangedPlan(rule, shown);
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
-    this.#options.balance.pollSoon(this.#previews.take(subjectOf(rule)));
+    this.#options.balance.pollSoon(shown);
     return withWarnings(this.#statusOf(rule.name), harm);
+  }
+
+  #rulesWith(rule: Rule): readonly Rule[] {
+    return [...this.#rules.all().filter(({ name }) => name !== rule.name), rule];
+  }
+
+  /** @throws plan.changed if a VM of the rule can no longer go to the target that the dry run has shown. */
+  async #refuseChangedPlan(rule: Rule, shown: PreviewedMoves): Promise<void> {
+    const { balance, snapshot, unfinished, world } = this.#options;
+    const rules = this.#withImported(this.#rulesWith(rule));
+    const { moves } = await balance.planWith(rules, planSpecOf(rule), world.clock.deadline(limits.planMs), shown);
+    const kept = [...moves, ...unfinished.all(), ...snapshot().vms.map(({ id, host }) => ({ vm: id, target: host }))];
+    const members = this.#statusesWith([rule]).find((one) => one.rule.name === rule.name)?.rule.vms ?? [];
+    for (const { id, name } of members) {
+      const target = shown.findLast(({ vm }) => vm === id)?.target;
+      if (target !== undefined && !kept.some((move) => move.vm === id && move.target === target))
+        throw new TrunklineError("plan.changed", `${name} can no longer migrate to ${target}, so the rule was not stored`);
+    }
   }
 
   #harmOf(rule: Rule): readonly string[] {
@@ -230,3 +251,6 @@ const withWarnings = (status: RuleStatus, added: readonly string[]): RuleStatus 
   added.length === 0 ? status : { ...status, warnings: [...(status.warnings ?? []), ...added] };
 
 const subjectOf = (rule: Rule): string => JSON.stringify({ ...rule, createdAt: null, createdBy: null });
+
+/** Uses the lowest balance level that applies rules of this kind. */
+const planSpecOf = ({ level }: Rule): BalanceSpec => ({ threshold: level === "must" ? 1 : 2, maxMoves: limits.ruleMoves });

@@ -28,7 +28,7 @@ export interface NicQuestion {
 export async function inspectNics(world: InformedWorld, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
   const { source, target, reading, sourceIsSilent } = question;
   const [sourceNetworking, targetNetworking] = await Promise.all([
-    sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : unreadNetworking(sourceIsSilent),
+    sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : { ...unreadNetworking(sourceIsSilent), ...world.knowledge.bridges.get(source) },
     networkingOf(world, target, reading, signal),
   ]);
   const both = { sourceNetworking, targetNetworking };
