@@ -19,6 +19,7 @@ const controller: readonly string[] = [
   "discovery",
   "network",
   "facts",
+  "readiness",
   "hosts",
   "traffic",
   "managers",

@@ -140,6 +140,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         openVSwitchMacTable: await network.openVSwitchMacTable("br0", never),
         bridgeFirewall: await network.bridgeFirewall(never),
         countFrames: await packets.countFrames({ device: "lo", direction: "in", seconds: 1 }, never),
+        exchangeFrames: await packets.exchangeFrames({ frames: [], devices: ["lo"], seconds: 1 }, never),
         sampleTraffic: await packets.sampleTraffic([], 1, never),
         teachBridge: await packets.teachBridge({ name: "br0", make: "linux" }, "vnet0", [], never),
         ping: (await packets.ping(route, 1, never)).reaches,
@@ -156,6 +157,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         migrationPorts: await system.migrationPorts(never),
         listening: resources.listening,
         path: resources.paths.get(image),
+        missingPrograms: await present(ports.diagnostics(host)).missingPrograms(never),
         hasAddress: await present(ports.diagnostics(host)).hasAddress(route.to, never),
       };
       const claimed = Object.keys(answers).filter((name) => answers[name]?.known !== false);

@@ -1,5 +1,6 @@
 import { answersRun } from "./answers-run.ts";
 import { crashRun } from "./crash-run.ts";
+import { cutOffRun } from "./cut-off-run.ts";
 import { diskRun } from "./disk-run.ts";
 import type { CrashRun } from "./run-log.ts";
 import { failoverRun } from "./failover-run.ts";
@@ -19,6 +20,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "recover-anywhere": recoveryRun,
   "outsider-anywhere": outsiderRun,
   "live-anywhere": lifeRun,
+  "cut-anywhere": cutOffRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "update-anywhere": async (seed) => await updateRun(seed),
   "manager-anywhere": async (seed) => await managerRun(seed),

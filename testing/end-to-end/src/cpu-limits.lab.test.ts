@@ -22,8 +22,8 @@ cat >/tmp/busy.xml <<END
 END
 virsh "define /tmp/busy.xml; start busy"`;
 
-/** Prints the uptime in seconds and the processor time of the vCPU in nanoseconds, twice. */
-const readTimes = `task=$(grep -l '^CPU 0' /proc/$(cat /run/libvirt/qemu/busy.pid)/task/*/comm)
+/** Prints the uptime in seconds and the processor time of the vCPU in nanoseconds, twice. Other threads may end while grep reads. */
+const readTimes = `task=$(grep -sl '^CPU 0' /proc/$(cat /run/libvirt/qemu/busy.pid)/task/*/comm) || [ -n "$task" ]
 for turn in 1 2; do read up rest </proc/uptime; read ns rest <\${task%comm}schedstat; echo $up $ns; [ $turn = 2 ] || sleep 20; done`;
 
 describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeout: completeHostsMs }, () => {

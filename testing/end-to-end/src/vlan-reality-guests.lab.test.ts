@@ -102,14 +102,16 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
 
       const { checks, evidence, reached, measured } = json as MoveReport;
       const causes = causesOf(given);
-      const lost = lostAt(addresses, causes.length === 0 ? 20 : 4);
+      // The copy waits for spanning tree, so that the guest loses nothing.
+      const isHarmless = causes.every((rule) => rule === "spanning-tree");
+      const lost = lostAt(addresses, isHarmless ? 20 : 4);
       // The verification may wait until spanning tree forwards. The TCP session of the lab's probe then shows the outage.
       const losesTraffic = lost.length > 0 || (measured?.clientGapMs ?? 0) > forwardDelayMs;
       const objections = checks.filter(({ rule, severity }) => severity !== "pass" && !ofLoad.has(rule));
       const details = `lost: ${lost.join(", ")}\n${linesOf([...objections, ...evidence])}\n`;
       const named = [...new Set(objections.map(({ rule, severity }) => `${severity} ${rule}`))];
       expect({ losesTraffic, named }, `details: ${details}`).toEqual({
-        losesTraffic: causes.length > 0,
+        losesTraffic: !isHarmless,
         named: causes.map((rule) => `warn ${rule}`),
       });
       expect(losesTraffic || reached, `details: ${details}`).toBe(true);

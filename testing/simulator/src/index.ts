@@ -17,3 +17,4 @@ export type { SimulatedPowerControl } from "./host/spec.ts";
 export { SimulatedManager, simulatedManagerUrl } from "./manager/simulated-manager.ts";
 export type { ManagerFault, ManagerSpec } from "./manager/simulated-manager.ts";
 export { storyCluster } from "./demo/story-cluster.ts";
+export { withoutSwitches } from "./process/without-switches.ts";

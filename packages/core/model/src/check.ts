@@ -8,7 +8,7 @@ export const isBlocked = (checks: readonly CheckResult[]): boolean =>
 const isAbout = (topic: "network" | "data", { rule }: { readonly rule: string }): boolean =>
   propertiesOf(rule).topics.includes(topic);
 
-/** True if the VM might crash or lose its disks. Load balancing and standby never take this risk. */
+/** True if the VM might crash, or lose its disks or connections. Load balancing and standby never take this risk. */
 export const isRisk = ({ rule, severity }: CheckResult): boolean => propertiesOf(rule).risk === severity;
 
 /** Returns the checks that report a risk, and the network checks that warn or are unknown. */

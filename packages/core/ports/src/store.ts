@@ -7,7 +7,7 @@
  * 3. Opening a second writer fails with `store.locked` and names the current writer. A dead writer is replaced.
  */
 import type { FabricPort, Link } from "@trunkline/fabric";
-import type { DiskMoveState, EarlierChecks, MoveState, MoveEvent } from "@trunkline/migration";
+import type { DiskMoveState, EarlierChecks, MoveEvent, MoveState, NetworkTest } from "@trunkline/migration";
 import type {
   AlarmRecord,
   Automation,
@@ -148,6 +148,8 @@ export interface DeviceReading {
   readonly cables?: readonly Link[];
   /** The sampled traffic of the VMs on a host. */
   readonly traffic?: readonly TrafficHistory[];
+  /** The networks that did not reach a host in its last test, by their ID. */
+  readonly missingNetworks?: Readonly<Record<string, NetworkTest>>;
   /** Blocks about the network of a host, by the ID of the VM that was checked. */
   readonly blocks?: Readonly<Record<string, EarlierChecks>>;
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { networkMatrixSchema } from "@trunkline/model/records";
 import type { Fabric, Observation, PortVlans } from "@trunkline/fabric";
 import { limits } from "./limits.ts";
 import { plainText } from "./names.ts";
@@ -44,6 +45,7 @@ export const fabricAnswer = z
       .string()
       .nullable()
       .describe("Why the fabric document could not be used. null: no problem, or no document."),
+    matrix: networkMatrixSchema.optional(),
   })
   .meta({ id: "FabricNow" });
 

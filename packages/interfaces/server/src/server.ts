@@ -366,6 +366,8 @@ const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   "moves.create",
   "batches.create",
   "maintenance.change",
+  "fabric.test",
+  "rules.add",
   "compatibility.show",
   "compatibility.baseline",
   "managers.add",

@@ -212,6 +212,12 @@ export const configSchema = z
           .describe(
             "Sample packet headers on the hosts, to find the peers and gateways of VMs. Needs tcpdump, and root or sudo.",
           ),
+        testIntervalMs: whole(
+          0,
+          86_400_000,
+          180_000,
+          "Time between two packet tests of all hosts and networks. 0: only for new hosts and networks, after a boot, and on request.",
+        ),
         sampleIntervalMs: whole(5_000, 600_000, 60_000, "Time between the starts of two samples, each of up to 10 s."),
         sites: z
           .array(

@@ -59,6 +59,7 @@ export const changeable: ReadonlySet<string> = new Set([
   "storage.fullRatio",
   "storage.removeOld",
   "network.measureTraffic",
+  "network.testIntervalMs",
   "network.sampleIntervalMs",
   "network.sites",
   "network.capacities",

@@ -23,6 +23,7 @@ import type { MoveQueue } from "./moves/move-queue.ts";
 import type { RateLimiter } from "./moves/copy/rate-limiter.ts";
 import type { NetworkLoop } from "./network/network-loop.ts";
 import type { PowerLoop } from "./power/power-loop.ts";
+import type { ReadinessLoop } from "./readiness/readiness-loop.ts";
 import type { CpuEnforcer } from "./rules/cpu-enforcer.ts";
 import type { ServiceOptions } from "./service-options.ts";
 import type { ClusterEventWriter } from "./state/cluster-event-writer.ts";
@@ -47,6 +48,7 @@ export interface Parts {
   readonly cluster: ClusterView;
   readonly facts: PlacementFacts;
   readonly network: NetworkLoop;
+  readonly readiness: ReadinessLoop;
   readonly traffic: TrafficLoop;
   /** Aborts all questions to hosts that are still open. */
   readonly questions: AbortController;
@@ -186,6 +188,11 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       startsIn: "service",
       start: (stopped) => parts.traffic.start(stopped),
       stop: () => parts.traffic.store(),
+    },
+    {
+      name: "tests of hosts and networks",
+      startsIn: "service",
+      start: (stopped) => void parts.readiness.watch(stopped),
     },
     { name: "observation of managers", startsIn: "service", start: () => void managed.watch(questions.signal) },
     {

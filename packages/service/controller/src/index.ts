@@ -32,3 +32,5 @@ export { readProcessors } from "./host-requests/cpu-baseline.ts";
 export { defaultMoveOptions } from "./moves/planned-verdict.ts";
 export { linkHistory } from "./traffic/link-history.ts";
 export { bytesPerSampleAt } from "./traffic/sample-host.ts";
+export { testHostsOnce } from "./readiness/test-hosts.ts";
+export type { LabelledReadiness } from "./readiness/test-hosts.ts";

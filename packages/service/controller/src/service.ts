@@ -12,8 +12,10 @@ import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { withKnowledge } from "./knowledge/knowledge.ts";
 import type { MoveContext } from "./moves/judged-move.ts";
+import { moveBack } from "./moves/move-back.ts";
 import type { Verdicts } from "./moves/planned-verdict.ts";
 import type { VmPlane } from "./plane/vm-plane.ts";
+import { ReadinessLoop } from "./readiness/readiness-loop.ts";
 import { AutomationSwitch } from "./state/automation.ts";
 import { BalanceLoop } from "./balance/balance-loop.ts";
 import { ClusterEventWriter } from "./state/cluster-event-writer.ts";
@@ -114,6 +116,7 @@ export class Service implements ControlPlane {
   readonly failover: Failover;
   readonly updates: UpdateController;
   readonly fabric: FabricAccess;
+  readonly readiness: ReadinessLoop;
   readonly traffic: TrafficLoop;
   readonly storage: StorageController;
   readonly automation: AutomationSwitch;
@@ -244,7 +247,14 @@ export class Service implements ControlPlane {
       disksChange: async (host, vm, why) => await definitions.disksChange(host, vm, why),
       readDefinition: async (host, vm, signal) => await definitions.readDefinition(host, vm, signal),
     });
-    const cutOffVms = new CutOffVms({ world, store, log, snapshot: ownHosts });
+    const cutOffVms = new CutOffVms({
+      world,
+      store,
+      log,
+      snapshot: ownHosts,
+      moveBack: async (request): Promise<void> =>
+        await moveBack({ world, snapshot: allHosts(), queue, wakeFor }, request),
+    });
     const isMigrating = (): boolean => unfinished.admitted().length > 0;
     const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => clock.timestamp(), log });
     network.observed.listen((links) => void effects.observe(links));
@@ -517,6 +527,17 @@ export class Service implements ControlPlane {
     this.power = power;
     this.failover = failover;
     this.fabric = new FabricAccess({ world, cluster, log });
+    this.readiness = new ReadinessLoop({
+      world,
+      store,
+      log,
+      snapshot: ownHosts,
+      observe: async (signal) => await cluster.observe(signal),
+      descriptions: this.fabric.descriptions,
+      settings: options.network ?? noSampling,
+      migrations: () => unfinished.admitted(),
+    });
+    this.readiness.tested.listen(() => this.fabric.outdate());
     this.traffic = new TrafficLoop({
       world,
       log,
@@ -591,6 +612,7 @@ export class Service implements ControlPlane {
       alarms,
       enforcer,
       traffic: this.traffic,
+      readiness: this.readiness,
     };
     this.#role = isReadOnly ? "reader" : options.as;
     this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);
@@ -647,6 +669,7 @@ export class Service implements ControlPlane {
         if (event.reach.kind !== "up") continue;
         queue.hostCameBack(event.host);
         diskQueue.heard(event.host);
+        this.readiness.hostCameBack(event.host);
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
         this.#parts.definitions.hostCameBack();

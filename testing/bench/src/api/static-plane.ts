@@ -10,6 +10,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
   };
   return {
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
+    readiness: { test: async () => undefined },
     slowdowns: { of: async () => [] },
     alarms: { channels: () => [], list: async () => [], acknowledge: refuse, test: refuse },
     verdicts: { list: async () => [] },

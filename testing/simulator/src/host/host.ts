@@ -514,7 +514,8 @@ export class Host {
     for (const copy of running) {
       copy.cpuTimeNs += copy.vm.cpuDemand * granted * passedMs * nsPerMs;
       copy.cpuWaitNs += copy.vm.cpuDemand * (1 - granted) * passedMs * nsPerMs;
-      if (copy.isHung) continue;
+      const vlan = copy.vm.trafficBps > 0 ? copy.vm.nics[0]?.vlans[0] : undefined;
+      if (copy.isHung || (vlan !== undefined && this.shared.network.cutsOff(this.name, vlan))) continue;
       copy.trafficBytes +=
         ((copy.vm.trafficBps + this.shared.network.flows.bpsOf(copy.vm)) / bitsPerByte / msPerS) * passedMs;
     }

@@ -5,7 +5,7 @@
 import { carries } from "@trunkline/fabric";
 import type { FabricPort } from "@trunkline/fabric";
 import { assert } from "@trunkline/model";
-import type { MacEntry } from "@trunkline/ports";
+import type { FrameExchange, LabelledFrame, MacEntry } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Wire } from "./wire.ts";
 import { VmFlows } from "./vm-flows.ts";
@@ -38,6 +38,8 @@ export class LayerTwo {
   /** Device of the VMs' clients; undefined: VM traffic uses no links. */
   clientsAt: string | undefined;
   readonly flows: VmFlows;
+  /** The frames that each running capture of a host has received. */
+  readonly listeners = new Map<string, Set<LabelledFrame[]>>();
   readonly #wire: Wire;
   readonly #traffic = new Map<string, { readonly wires: readonly number[]; readonly bps: number }>();
   readonly #paths = new Map<string, { readonly from: End; readonly to: End; readonly link: Link }[]>();
@@ -116,6 +118,27 @@ export class LayerTwo {
     this.#flood(device, vlan, (hop) => {
       learnAt(hop.to.device, hop.to.port);
     });
+  }
+
+  /** Floods a frame that leaves a host through this port. Hosts that listen receive it. */
+  broadcast(host: string, { device: port, tags, label, mac }: FrameExchange["frames"][number]): void {
+    const first = this.#paths.get(host)?.find(({ from }) => from.port === port);
+    const [vlan = 0] = tags;
+    if (first === undefined || !first.link.isUp || !this.#carries(first.to, vlan)) return;
+    const arrive = ({ to }: { readonly to: End }): void => {
+      if (to.device === host) return;
+      this.devices.get(to.device)?.macs.set(`${mac} ${vlan}`, { mac, vlan, port: to.port });
+      for (const frames of this.listeners.get(to.device) ?? []) frames.push({ device: to.port, tags, label });
+    };
+    arrive(first);
+    this.#flood(first.to.device, vlan, arrive);
+  }
+
+  /** True if the host has links, and none of them carries the VLAN. */
+  cutsOff(host: string, vlan: number): boolean {
+    return (
+      this.#paths.get(host)?.every(({ from, to }) => !this.#carries(from, vlan) || !this.#carries(to, vlan)) === true
+    );
   }
 
   reaches(from: string, to: string, vlan: number): boolean {

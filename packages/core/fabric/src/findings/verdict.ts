@@ -1,6 +1,6 @@
 /** Sums up the findings. The absence of findings counts as good only if the whole network is known. */
 import { badVerdict, goodVerdict, notChecked } from "@trunkline/model";
-import type { StatusVerdict } from "@trunkline/model";
+import type { MatrixCell, MatrixRow, NetworkMatrix, StatusVerdict } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { endName } from "../ports.ts";
 import { countText, listText } from "../words.ts";
@@ -14,6 +14,7 @@ export interface NetworkGaps {
   /** Devices that could not be read. */
   readonly unread?: readonly string[];
   readonly isDocumentIgnored?: boolean;
+  readonly matrix?: NetworkMatrix | undefined;
 }
 
 export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): StatusVerdict {
@@ -21,6 +22,11 @@ export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): Stat
   const critical = findings.filter(isCriticalFinding).length;
   const gap = gapOf(index, findings, gaps);
   if (critical > 0) return badVerdict(`${countText(critical, "critical problem")}${gap === null ? "" : `; ${gap}`}`);
+  const [first, ...more] = missingNetworks(gaps.matrix);
+  if (first !== undefined)
+    return badVerdict(
+      `${first.label} does not reach ${first.host}${more.length === 0 ? "" : `; ${countText(more.length, "more gap")}`}`,
+    );
   if (gap !== null) return notChecked(gap);
   const warnings = findings.filter(({ severity }) => severity === "warn").length;
   return goodVerdict(warnings === 0 ? "no problems found" : `no critical problems, ${countText(warnings, "warning")}`);
@@ -29,12 +35,14 @@ export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): Stat
 function gapOf(
   index: FabricIndex,
   findings: readonly Finding[],
-  { unread = [], isDocumentIgnored = false }: NetworkGaps,
+  { unread = [], isDocumentIgnored = false, matrix }: NetworkGaps,
 ): string | null {
   const { devices, links } = index.fabric;
   if (unread.length > 0) return `could not read ${listText(unread.toSorted())}`;
   if (isDocumentIgnored) return "the fabric document could not be used";
   if (devices.length === 0) return "nothing could be checked, because no host or switch is known";
+  if (matrix !== undefined && provesAll(matrix, index))
+    return uncertaintyOf(findings.filter(({ rule }) => rule !== "vlan-path" && rule !== "move-network"));
   if (links.length === 0) return "no link is known, so the paths between the hosts are unknown";
   const ends = links.flatMap(({ a, b }) => [a, b]);
   const linked = new Set(ends.map(({ device }) => device));
@@ -46,6 +54,24 @@ function gapOf(
   if (unknown.length > 0) return `the VLANs of ${listText(unknown.map(endName))} are unknown`;
   const assumed = ends.filter((end) => index.port(end)?.knowledge === "assumed" && index.port(end)?.isRouted !== true);
   if (assumed.length > 0) return `the VLANs of ${listText(assumed.map(endName))} are only assumed`;
+  return uncertaintyOf(findings);
+}
+
+/** Returns the networks that a host lacks although VMs may need them there. */
+export const missingNetworks = (
+  matrix: NetworkMatrix | undefined,
+): readonly (MatrixCell & Pick<MatrixRow, "id" | "label">)[] =>
+  (matrix?.networks ?? []).flatMap(({ id, label, cells }) =>
+    cells.flatMap((cell) => (cell.vms.length > 0 ? [{ ...cell, id, label }] : [])),
+  );
+
+/** True if the matrix has an answer for every host and network, so that the switches need not be known. */
+const provesAll = ({ hosts, networks }: NetworkMatrix, { fabric }: FabricIndex): boolean =>
+  networks.every(({ cells, vms }) =>
+    cells.every(({ state }) => state === "ok" || (state === "missing" && vms.length > 0)),
+  ) && fabric.endpoints.every(({ kind, device }) => kind !== "vm" || hosts.some((host) => host === device));
+
+function uncertaintyOf(findings: readonly Finding[]): string | null {
   const uncertain = findings.filter(({ severity, certainty }) => severity !== "info" && certainty === "unknown").length;
   return uncertain === 0 ? null : `${countText(uncertain, "possible problem")} could not be confirmed or ruled out`;
 }

@@ -78,6 +78,16 @@ export const networkTables = {
     ],
   },
   "vlan-heard": {
+    "network-trial": [
+      warn(
+        "load balancing or standby has no proof of the target's network. The VM migrates alone, and moves back if it is cut off",
+        "a shell on both hosts, or `switch add`",
+      ),
+      block(
+        "the same, but the VM has several NICs or hardly any traffic, or the last trial within a week cut a VM off",
+        "a shell on both hosts, or `switch add`",
+      ),
+    ],
     "vlan-heard": [
       block(
         "frames leave the source and do not arrive, or arrive with another tag than the target's bridge expects",
@@ -145,9 +155,15 @@ export const networkTables = {
         "conntrackd, or rules without states",
       ),
     ],
+    "port-delay": [
+      warn(
+        "a peer-to-peer migration cannot wait for spanning tree, so the VM may be unreachable meanwhile",
+        "omit `--p2p`",
+      ),
+    ],
     "spanning-tree": [
       warn(
-        "the target's bridge runs spanning tree, so the VM's port forwards only after twice the forward delay: by default 30 s",
+        "the target's bridge runs spanning tree, so the VM's port forwards only after twice the forward delay: by default 30 s. The copy waits for this",
         "turn it off if the bridge has only one uplink. The fix uses `nmcli` or `netplan` if they manage the bridge",
       ),
     ],

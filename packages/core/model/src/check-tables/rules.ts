@@ -19,7 +19,7 @@ export interface RuleProperties {
    * `planned`: not to restarts after a failure.
    */
   readonly applies: "always" | "live" | "running" | "planned";
-  /** The result which means that the VM might crash or lose its disks. It blocks optional migrations. */
+  /** The result which means that the VM might crash, or lose its disks or connections. It blocks optional migrations. */
   readonly risk: "unknown" | "warn" | null;
   /**
    * `vm`: no other host would pass. `room`, `neighbours`: memory or rules of the other VMs, which a plan judges for all
@@ -47,13 +47,13 @@ const rules = {
   "block-job": { ...other, applies: "live" },
   "bridge-firewall": { ...network, block: "held" },
   "bridge-mtu": { ...network, block: "held" },
-  "bridge-present": { ...network, block: "held", cutsOff: true },
+  "bridge-present": { ...network, block: "held", risk: "warn", cutsOff: true },
   "cable-loop": other,
   "chatty-peers": { ...other, applies: "planned" },
   checkpoints: other,
   "client-silence": other,
   "cluster-vlans": other,
-  "connection-tracking": { ...network, applies: "live" },
+  "connection-tracking": { ...network, applies: "live", risk: "warn" },
   "console-address": other,
   "controller-vm": { ...other, block: "binding" },
   convergence: other,
@@ -90,11 +90,12 @@ const rules = {
   "guest-addresses": other,
   "guest-clock": other,
   "guest-vlan": { ...network, block: "held" },
-  "host-bound-network": network,
+  "host-bound-network": { ...network, risk: "warn" },
   "host-can-suspend": other,
   "host-device": { ...other, applies: "running", cause: "vm", stopsQemu: true },
   "host-file": data,
   "host-local-backing": other,
+  "host-programs": other,
   "host-space": other,
   "huge-pages": { ...other, applies: "running" },
   "identity-collision": { ...other, block: "binding" },
@@ -117,6 +118,7 @@ const rules = {
   "network-applied": other,
   "network-filter": network,
   "network-present": network,
+  "network-trial": network,
   "nic-device": { ...network, block: "held" },
   "node-address": other,
   "not-checked": other,
@@ -127,6 +129,7 @@ const rules = {
   "parallel-failure": { ...other, risk: "warn" },
   "peer-link": other,
   "placement-rules": { ...other, cause: "neighbours" },
+  "port-delay": { ...network, applies: "live", risk: "warn" },
   "port-group": { ...network, cutsOff: true },
   "post-copy-recovery": { ...other, risk: "warn" },
   "power-answers": other,
@@ -149,7 +152,7 @@ const rules = {
   snapshots: data,
   "spanning-tree": { ...network, applies: "live" },
   "split-brain": other,
-  "stateful-asymmetry": other,
+  "stateful-asymmetry": { ...other, risk: "warn" },
   "storage-traffic": other,
   "storage-unrecognised": data,
   "stored-definition": other,

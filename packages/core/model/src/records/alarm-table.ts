@@ -78,6 +78,16 @@ export const alarmTable = [
     severity: "critical",
     when: "the VM network of a host has no link; the VMs usually [leave the host](failover.md#hosts-without-a-vm-network)",
   },
+  {
+    kind: "network-missing",
+    severity: "warning",
+    when: "a [network does not reach a host](../tasks/check-network.md#hosts-and-networks); critical if VMs in this network run there",
+  },
+  {
+    kind: "host-not-ready",
+    severity: "warning",
+    when: "the firewall or SELinux of a host would block VMs; `trunkline doctor` prints the fix",
+  },
   { kind: "network-fault", severity: "critical", when: "a [finding](findings.md) that certainly stops traffic" },
   {
     kind: "move-failed",

@@ -22,6 +22,7 @@ export * from "./maintenance.ts";
 export * from "./manager.ts";
 export * from "./move.ts";
 export * from "./renames.ts";
+export * from "./network-matrix.ts";
 export * from "./move-report.ts";
 export * from "./network.ts";
 export * from "./pool.ts";

@@ -131,7 +131,7 @@ export type Outcome = z.output<typeof outcome>;
 
 const unreached = z.object({
   nic: z.string().describe("MAC address."),
-  test: z.enum(["ping", "session", "broadcast", "vlan", "size"]),
+  test: z.enum(["ping", "session", "broadcast", "vlan", "size", "traffic"]),
   addresses: z.array(z.string()).optional().describe("For `ping`: an answer at one of these addresses is enough."),
   vlan: z.number().optional().describe("For `vlan`: a VLAN that the guest tags itself."),
   bytes: z.number().optional().describe("For `size`: the MTU of the NIC."),

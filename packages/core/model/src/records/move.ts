@@ -130,6 +130,10 @@ const transferPlan = z.object({
     .extract(["zstd", "zero-copy", "relay"])
     .optional()
     .describe("What the `connections` do with the memory. Absent: they copy it unchanged."),
+  portWaitMs: z
+    .number()
+    .optional()
+    .describe("Time for which the copy waits for spanning tree on the target. Absent: none."),
   linkBps: z
     .number()
     .optional()
@@ -168,6 +172,7 @@ export const askedSchema = z.object({
     .describe("true: a restarted controller starts the queued migration. false: it ends with the command."),
   why: z.string().optional().describe("Reason for the migration, from automation. Absent: none given."),
   isOptional: z.literal(true).optional().describe("The migration only prepares a standby. Absent: no."),
+  undoes: moveIdText.optional().describe("The automatic migration that may have cut the VM off. Absent: none."),
   parent: parentField,
 });
 export interface Asked extends RecordOf<typeof askedSchema> {}
@@ -179,6 +184,10 @@ export const moveRequestSchema = z.object({
   source: hostNameText,
   target: hostNameText,
   choice: targetChoiceSchema.optional(),
+  isTrial: z
+    .literal(true)
+    .optional()
+    .describe("Nothing proves that the network reaches the target, so the VM may move back. Absent: no."),
   sourceUri: z.string(),
   targetUri: z.string(),
   /** The priority is in `asked`, because operators can change it while the move waits. */

@@ -8,7 +8,15 @@ export type RootAccess =
   | { readonly kind: "granted"; readonly user: string }
   | { readonly kind: "denied"; readonly user: string; readonly why: string };
 
+export interface MissingPrograms {
+  readonly names: readonly string[];
+  /** Absent if the package manager is unknown. */
+  readonly installCommand?: string | undefined;
+}
+
 export interface HostDiagnostics {
+  /** Looks for the programs that the checks of networks and disks run. */
+  missingPrograms(signal: AbortSignal): Promise<Known<MissingPrograms>>;
   hasAddress(address: string, signal: AbortSignal): Promise<Known<boolean>>;
   /** Returns the proven difference to the clock of this machine. The duration of the query does not count. */
   clockSkewMs(signal: AbortSignal): Promise<Known<number>>;

@@ -22,6 +22,8 @@ export interface HostLink {
   readonly isStandby?: true;
   /** A port of a bridge that spanning tree blocks. */
   readonly isBlocked?: true;
+  /** A new port of a bridge that spanning tree does not let forward yet. */
+  readonly isOpening?: true;
   /** Of a bridge that runs the kernel's spanning tree: the time until a new port forwards. */
   readonly portDelayMs?: number;
   /** The device uses service tags (IEEE 802.1ad) instead of ordinary VLAN tags. */

@@ -48,6 +48,18 @@ export interface TestFrame {
   readonly bytes?: number | undefined;
 }
 
+export interface FrameExchange {
+  /** A label has eight hexadecimal digits, by which the receivers recognize the frame. */
+  readonly frames: readonly (TestFrame & { readonly label: string })[];
+  /** The devices at which the host listens. */
+  readonly devices: readonly string[];
+  readonly seconds: number;
+}
+
+export interface LabelledFrame extends Pick<TestFrame, "device" | "tags"> {
+  readonly label: string;
+}
+
 export interface CountRequest extends Pick<CaptureRequest, "direction" | "seconds"> {
   readonly device: string;
   /** Absent: frames of all senders. */
@@ -141,6 +153,8 @@ export interface HostPackets {
   ): Promise<Known<true>>;
   /** Broadcasts reverse ARP requests (RFC 903), like QEMU's announcement of a VM. They change no ARP cache. */
   sendReverseArp(frames: readonly TestFrame[], signal: AbortSignal): Promise<Known<true>>;
+  /** Broadcasts the frames once a second while it listens. Returns the labelled frames that arrive. Never rejects. */
+  exchangeFrames(exchange: FrameExchange, signal: AbortSignal): Promise<Known<readonly LabelledFrame[]>>;
   /** Makes the owner of an IPv4 address answer. Probes have no sender address (RFC 5227), so they change no ARP cache. */
   sendArpProbes(device: string, address: string, signal: AbortSignal): Promise<void>;
   /** Makes all IPv6 nodes in the network of a device answer (RFC 4291, section 2.7.1). */

@@ -197,6 +197,11 @@ export class RuleIndex {
     );
   }
 
+  /** True if a must rule about hosts does not allow the VM on this one. */
+  keepsOff(vm: VmId, host: HostName): boolean {
+    return this.#excluding(vm, host).some(({ level }) => level === "must");
+  }
+
   /** The VM's `on` and `off` rules that do not allow the target. */
   #excluding(vm: VmId, target: HostName): readonly Rule[] {
     if (!this.#vmIndexes.has(vm)) return [];

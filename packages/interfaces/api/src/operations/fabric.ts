@@ -16,6 +16,15 @@ export const fabricOperations = operationsOf({
     answers: { 200: fabricAnswer },
     errors: ["service.unavailable"],
   },
+  "fabric.test": {
+    method: "GET",
+    path: "/api/v1/fabric/tests",
+    role: "viewer",
+    acts: "no",
+    summary: "Tests with packets which networks reach which hosts, and then returns the network. Takes up to a minute.",
+    answers: { 200: fabricAnswer },
+    errors: ["service.unavailable"],
+  },
   "fabric.observe": {
     method: "GET",
     path: "/api/v1/fabric/observations",

@@ -27,6 +27,7 @@ import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
 import { managerQuestions } from "./managers.ts";
 import { powerQuestions } from "./power.ts";
+import { readinessQuestions } from "./readiness.ts";
 import { secretFindings } from "./secrets.ts";
 import { starterQuestions } from "./starters.ts";
 import { loginFindings, stateQuestions } from "./state.ts";
@@ -73,7 +74,14 @@ export async function examine(
       ...compareVersions(observed),
       ...(world === undefined
         ? []
-        : await askAll([...starterQuestions(world, observed), ...processorQuestions(world, observed)], deadlineMs)),
+        : await askAll(
+            [
+              ...starterQuestions(world, observed),
+              ...processorQuestions(world, observed),
+              ...readinessQuestions(world, observed),
+            ],
+            deadlineMs,
+          )),
       ...compareUuids(observed),
     ];
     return all.toSorted((a, b) => areas.indexOf(a.area) - areas.indexOf(b.area));

@@ -41,6 +41,7 @@ it.each([
   { skew: unknown("ssh failed"), state: "missing" },
 ])("a late libvirt gets more time only if its host runs commands: $state", async ({ skew, state }) => {
   const diagnostics: HostDiagnostics = {
+    missingPrograms: async () => known({ names: [] }),
     clockSkewMs: async () => skew,
     hasAddress: async () => known(true),
     pingAccess: async () => known({ kind: "allowed" }),

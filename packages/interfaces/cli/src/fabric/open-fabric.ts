@@ -14,15 +14,18 @@ export interface FabricOptions extends GlobalOptions {
 
 export const openFabric = async (options: FabricOptions): Promise<Fabric> => (await openWithGaps(options)).fabric;
 
-export async function openWithGaps(options: FabricOptions): Promise<NetworkGaps & { readonly fabric: Fabric }> {
+export async function openWithGaps(
+  options: FabricOptions,
+  operation: "fabric.show" | "fabric.test" = "fabric.show",
+): Promise<NetworkGaps & { readonly fabric: Fabric }> {
   if (options.file !== undefined) return { fabric: readFabricFile(options.file) };
   const answer = await withClient(options, { acts: false }, async ({ client }) => {
-    return await client.call("fabric.show", {}, { signal: requestTimeout("long") });
+    return await client.call(operation, {}, { signal: requestTimeout("long") });
   });
   for (const { device, why } of answer.silent) note(`${device} could not be read: ${why}`);
   if (answer.documentProblem !== null) note(`the fabric document was ignored: ${answer.documentProblem}`);
   const unread = answer.silent.map(({ device }) => device);
-  return { fabric: answer.fabric, unread, isDocumentIgnored: answer.documentProblem !== null };
+  return { fabric: answer.fabric, matrix: answer.matrix, unread, isDocumentIgnored: answer.documentProblem !== null };
 }
 
 export function readFabricFile(path: string): Fabric {

@@ -5,11 +5,19 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
   const { plane } = context;
+  const show = async (signal: AbortSignal) => {
+    const { fabric, silent, documentProblem, matrix } = await plane.fabric.readWithHosts(signal);
+    const devices = [...silent].map(([device, why]) => ({ device, why }));
+    return {
+      status: 200,
+      body: { fabric, silent: devices, documentProblem: documentProblem ?? null, matrix },
+    } as const;
+  };
   return {
-    "fabric.show": async ({ signal }) => {
-      const { fabric, silent, documentProblem } = await plane.fabric.readWithHosts(signal);
-      const devices = [...silent].map(([device, why]) => ({ device, why }));
-      return { status: 200, body: { fabric, silent: devices, documentProblem: documentProblem ?? null } };
+    "fabric.show": async ({ signal }) => await show(signal),
+    "fabric.test": async ({ signal }) => {
+      await plane.readiness.test(signal);
+      return await show(signal);
     },
     "fabric.observe": async ({ query, signal }) => {
       const { observations, silent, document } = await plane.fabric.observe(query.listenMs, signal);

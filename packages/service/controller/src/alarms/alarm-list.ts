@@ -87,6 +87,7 @@ export class AlarmList {
       findings: network.findings,
       network: network.index,
       gaps: network.gaps,
+      matrix: network.matrix,
       ofManagers,
     });
   }

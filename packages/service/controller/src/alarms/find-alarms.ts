@@ -1,9 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
 import { commandLine, listText, noFindings } from "@trunkline/model";
-import type { JournalDiskMove } from "@trunkline/ports";
-import { isOffByOrder } from "@trunkline/scheduler";
-import type { CutOffHost } from "@trunkline/scheduler";
 import type {
   Alarm,
   Evacuation,
@@ -13,22 +10,27 @@ import type {
   LastSeenVm,
   LoadSample,
   MoveReport,
+  NetworkMatrix,
   RuleStatus,
   SecondDefinition,
   Snapshot,
+  StatusVerdict,
   StoragePool,
   UpdateRun,
-  StatusVerdict,
   VmAudit,
   VmId,
   VmRestart,
 } from "@trunkline/model";
+import type { JournalDiskMove } from "@trunkline/ports";
+import { isOffByOrder } from "@trunkline/scheduler";
+import type { CutOffHost } from "@trunkline/scheduler";
 
 import { hasCutOff } from "../moves/cut-off-vms.ts";
 import type { UnmatchedNames } from "../plane/control-plane.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { repeatsCutOff } from "../managers/network-alarms.ts";
 import { auditAlarms } from "./audit-alarms.ts";
+import { matrixAlarms } from "./matrix-alarms.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
 
@@ -71,6 +73,7 @@ export interface AlarmSources {
   readonly storage: { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
   readonly findings: readonly Finding[];
   readonly network?: FabricIndex | undefined;
+  readonly matrix?: NetworkMatrix | undefined;
   readonly storeProblem?: StoreProblem | undefined;
   readonly ofManagers?: readonly Alarm[];
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
@@ -139,7 +142,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     const name = alarm.vm === undefined ? undefined : names.get(alarm.vm);
     return name === undefined ? alarm : { ...alarm, vms: [name] };
   };
-  return [...found.map(named), ...(sources.ofManagers ?? [])]
+  return [...[...found, ...matrixAlarms(sources.matrix, found)].map(named), ...(sources.ofManagers ?? [])]
     .map(withVmName)
     .toSorted((one, other) => rank(one) - rank(other));
 }

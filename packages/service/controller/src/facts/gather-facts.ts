@@ -21,8 +21,7 @@ import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host/host-needs.ts";
 import { hostSettings } from "./host/host-settings.ts";
 import { inspectDisks } from "./disks/local-disks.ts";
-import { chooseMigrationPath, overNetwork } from "./network/migration-path.ts";
-import { migrationPortTest } from "./network/migration-ports.ts";
+import { overNetwork, testMigrationPath } from "./network/migration-path.ts";
 import type { StoredDisks } from "./disks/local-disks.ts";
 import { usersOfVariables } from "./disks/disk-users.ts";
 import { namedImages } from "./disks/host-images.ts";
@@ -126,7 +125,9 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     spec.planView?.document ?? tryRead(world.fabricDocument()),
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),
     hostNeedsFound(world, answering, vm, signal),
-    kept === undefined ? migrationNetwork(world, spec, signal) : noMigrationNetwork(silence),
+    kept === undefined
+      ? testMigrationPath(world, [sourceName, spec.target], spec.alongside, signal)
+      : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
     hostSettings(world, answering, vm, spec.stream, signal),
@@ -286,21 +287,6 @@ const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({
   vlan: undefined,
   reaches: unknown(why),
 });
-
-/** Tests the port if the target answers ping. Otherwise the choice of the path has tested it. */
-async function migrationNetwork(
-  world: InformedWorld,
-  { vm, target, alongside }: MoveQuestion,
-  signal: AbortSignal,
-): Promise<MigrationNetworkFacts> {
-  const [path, testPort] = await Promise.all([
-    chooseMigrationPath(world, vm.host, target, alongside, signal),
-    migrationPortTest(world, [vm.host, target], alongside, signal),
-  ]);
-  if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
-  if (path.isPortOpen !== undefined) return path;
-  return { ...path, ...(await testPort(path.targetAddress, "long")) };
-}
 
 async function variablesUsersOf(
   world: InformedWorld,

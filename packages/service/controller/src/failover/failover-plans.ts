@@ -188,7 +188,7 @@ export class FailoverPlans {
 
   /** Returns a text that changes with everything in memory on which the plans depend, except the load. */
   #state(): string {
-    const { snapshot, seen, config, intents } = this.#options;
+    const { snapshot, seen, config, intents, world } = this.#options;
     const { hosts, vms, rules, pools, automation } = snapshot();
     return JSON.stringify([
       hosts.map(({ name, reach, holds, standby }) => [
@@ -203,7 +203,7 @@ export class FailoverPlans {
         const known = seen.get(id);
         return [id, host, power, memoryMiB, known?.host, known?.power, known?.hostStartsIt];
       }),
-      [rules, pools, automation, config.firstVms, config.startAfter],
+      [rules, pools, automation, config.firstVms, config.startAfter, world.knowledge.readinessVersion],
     ]);
   }
 
@@ -247,8 +247,9 @@ export class FailoverPlans {
       [...(this.#answers.get(host) ?? [])].filter(([, { untilMs }]) => untilMs > world.clock.nowMs()),
     );
     this.#answers.set(host, answers);
+    const { readinessVersion } = world.knowledge;
     const keyOf = (vm: VmId, target: HostName): string =>
-      `${vm} ${target} ${pass.versions.get(vm)} ${held.get(vm)} ${seen.get(vm)?.host}`;
+      `${vm} ${target} ${pass.versions.get(vm)} ${held.get(vm)} ${seen.get(vm)?.host} ${readinessVersion}`;
     const input: FailoverInput = {
       host,
       snapshot: {

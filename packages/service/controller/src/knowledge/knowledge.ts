@@ -4,7 +4,7 @@
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
-import type { EarlierChecks, Known, VlanProof } from "@trunkline/migration";
+import type { EarlierChecks, HostNetworking, HostReadiness, Known, NetworkTest, VlanProof } from "@trunkline/migration";
 import type {
   FoundGateway,
   HostName,
@@ -59,6 +59,10 @@ export class Knowledge {
   readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
   /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */
   readonly blocks = new RecentMap<EarlierChecks>();
+  /** The last regular test of each host. */
+  readonly readiness = new Map<HostName, HostReadiness>();
+  /** Counts the changes of `readiness`. Results that depend on it are outdated by each change. */
+  readinessVersion = 0;
   /** Why the disks of a host count as slow. Each measurement replaces the map. */
   slowDisks: ReadonlyMap<HostName, string> = new Map();
   /** The network at its last regular reading, without VMs. */
@@ -131,6 +135,33 @@ export class Knowledge {
     if (found.checks.length === 0 && (before?.checks.length ?? 0) === 0) return;
     const blocks = Object.fromEntries([...Object.entries(others), [vm, found] as const].slice(-limits.blockedVms));
     this.#record(host, { blocks });
+  }
+
+  /** Of an earlier process, only the missing networks are known. */
+  networkTest(host: HostName, network: string): NetworkTest | undefined {
+    return (this.readiness.get(host)?.networks ?? this.readings.get(host)?.missingNetworks)?.[network];
+  }
+
+  recordReadiness(host: HostName, readiness: HostReadiness): void {
+    const before = this.readiness.get(host);
+    this.readiness.set(host, readiness);
+    const missing = Object.entries(readiness.networks).filter(([, { state }]) => state === "missing");
+    const wereMissing = Object.keys(this.readings.get(host)?.missingNetworks ?? {});
+    if (missing.length + wereMissing.length > 0) this.#record(host, { missingNetworks: Object.fromEntries(missing) });
+    const problemsOf = (networks: readonly string[], checks: HostReadiness["checks"] = []): string =>
+      JSON.stringify([
+        networks,
+        checks.flatMap(({ severity, rule, subject }) => (severity === "block" ? [rule, subject] : [])),
+      ]);
+    if (
+      problemsOf(
+        missing.map(([id]) => id),
+        readiness.checks,
+      ) === problemsOf(wereMissing, before?.checks)
+    )
+      return;
+    this.readinessVersion += 1;
+    this.packetTests.last.clear();
   }
 
   recordedTraffic(): readonly TrafficHistory[] {

@@ -1,6 +1,6 @@
-/** Decides whether a migration has cut its VM off, and asks such VMs again until they answer. */
+/** Decides whether a migration has cut its VM off, asks such VMs again until they answer, and undoes optional migrations. */
 import { messageOf } from "@trunkline/model";
-import type { MoveReport, MoveRequest, Snapshot, VmId } from "@trunkline/model";
+import type { Asked, MoveReport, MoveRequest, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Journal, ServiceLog } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -14,11 +14,24 @@ const limits = {
   pauseGrowth: 1.2,
   /** Time limit of one test. */
   askMs: 60_000,
+  /** The first rounds each try to move the VM back. Later only some do, because each refusal leaves a record. */
+  quickReturns: 12,
+  roundsPerReturn: 10,
 } as const;
 
 /** The alarm, the ban of the target and the plans all follow this answer. */
 export const hasCutOff = (report: MoveReport | null): report is MoveReport & { readonly reached: false } =>
   report?.reached === false;
+
+/** True for load balancing and standby, which take no risks. */
+export const isOptionalMove = ({ origin, isOptional, undoes }: Asked): boolean =>
+  (origin === "drs" || isOptional === true) && undoes === undefined;
+
+/** True if a trial ended without a result, for example because the controller died. */
+export const isUnverifiedTrial = ({ reached, evidence }: MoveReport, { isTrial }: MoveRequest): boolean =>
+  isTrial === true &&
+  reached === null &&
+  !evidence.some(({ rule, severity }) => rule === "network-trial" && severity === "pass");
 
 export type CorrectedJournal = Pick<Journal, "pageMoves" | "addReport" | "readOnly">;
 
@@ -43,6 +56,7 @@ export interface CutOffVmsOptions {
   readonly store: { readonly journal: CorrectedJournal };
   readonly snapshot: () => Pick<Snapshot, "vms">;
   readonly log: Pick<ServiceLog, "warn">;
+  readonly moveBack: (request: MoveRequest) => Promise<void>;
 }
 
 export class CutOffVms {
@@ -63,13 +77,14 @@ export class CutOffVms {
   note(report: MoveReport, request: MoveRequest): void {
     if (report.reached === undefined || this.#stopped === undefined) return;
     this.#watched.delete(request.vm);
-    if (!hasCutOff(report)) return;
+    if (!hasCutOff(report) && !isUnverifiedTrial(report, request)) return;
     this.#watched.set(request.vm, report);
     void tryRead(this.#watch(request, report, this.#stopped));
   }
 
   async #watch(request: MoveRequest, report: MoveReport, stopped: AbortSignal): Promise<void> {
-    const { world, store, snapshot, log } = this.#options;
+    const { world, store, snapshot, log, moveBack } = this.#options;
+    let attempts = 0;
     for (let round = 0; !stopped.aborted; round += 1) {
       await world.clock.sleep(
         Math.min(limits.longestPauseMs, limits.firstPauseMs * limits.pauseGrowth ** round),
@@ -78,9 +93,13 @@ export class CutOffVms {
       if (this.#watched.get(request.vm) !== report) return;
       if (!snapshot().vms.some(({ id, host }) => id === request.vm && host === request.target)) continue;
       try {
-        if (!(await isStillCutOff(world, store.journal, request, report, stopped))) return;
+        const isUrgent = attempts === 0 && request.isTrial === true;
+        if (!isUrgent && !(await isStillCutOff(world, store.journal, request, report, stopped))) return;
+        const isDue = attempts < limits.quickReturns || attempts % limits.roundsPerReturn === 0;
+        attempts += 1;
+        if (isDue && isOptionalMove(request.asked) && this.#watched.get(request.vm) === report) await moveBack(request);
       } catch (error) {
-        log.warn(`could not store that ${request.vmName} is reachable again: ${messageOf(error)}`);
+        log.warn(`could not test or move back ${request.vmName}, which may be cut off: ${messageOf(error)}`);
       }
     }
   }

@@ -28,6 +28,8 @@ import type { MoveEvents } from "../state/move-events.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
 import type { RateLimiter } from "./copy/rate-limiter.ts";
 
+const trialWaitMs = 15_000;
+
 export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly world: InformedWorld;
   readonly journal: Journal;
@@ -119,11 +121,13 @@ export function cancelledReport(
 
 async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport | Postponed> {
   const { world, journal, snapshot, request, moveEvents } = options;
+  const isSecond = options.alongside().some(({ target }) => target === request.target);
   let vm: VmObservation;
   let judged: JudgedMove;
   try {
     refuseUnavailableTarget(snapshot(), request);
-    if (request.asked.origin !== "operator") await refuseCutOff(world, journal, request.target, options.signal);
+    if (request.asked.origin !== "operator" && request.asked.undoes === undefined)
+      await refuseCutOff(world, journal, request.target, options.signal);
     vm = await find(options);
     if (isThere(vm, request)) {
       // After a crash, the next process writes the report from the stored request.
@@ -158,6 +162,8 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     const why = checks.find(({ severity }) => severity === "block")?.message ?? "";
     return { postponedMs: blockedForMs, why };
   }
+  if (judged.request.isTrial === true && isSecond && !isBlocked(checks))
+    return { postponedMs: trialWaitMs, why: `another VM first shows whether the network reaches ${request.target}` };
   if (judged.refined !== undefined && !isBlocked(checks)) return judged;
   await moveEvents.publish(checkedEvent(judged.request, judged));
   if (!isBlocked(checks)) return judged;

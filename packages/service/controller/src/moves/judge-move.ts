@@ -61,7 +61,7 @@ export async function judgeMove(
   const isBlockedByCount = judged.checks.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");
   return {
     ...judged,
-    request,
+    request: judged.checks.some(({ rule }) => rule === "network-trial") ? { ...request, isTrial: true } : request,
     predictWith,
     refined: refined?.then(again),
     blockedForMs: isBlockedByCount ? blockedForMs : undefined,

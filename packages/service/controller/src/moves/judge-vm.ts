@@ -6,6 +6,7 @@ import { setMaxListeners } from "node:events";
 import {
   acceptBlocks,
   checkVm,
+  knownProblemsOfTarget,
   networkImpact,
   olderQemu,
   withoutOptionalRisks,
@@ -25,9 +26,11 @@ import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { controllerLimits } from "../limits.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { checkPausedFiles, checkStoppedFiles } from "./check-vm-files.ts";
+import { isOptionalMove } from "./cut-off-vms.ts";
 import { followersOf } from "./followers.ts";
 import { holdBlocks } from "./hold-blocks.ts";
 import type { Expectation, MoveContext } from "./judged-move.ts";
+import { checkTrial } from "./trial-moves.ts";
 
 export interface VmQuestion {
   readonly purpose: Purpose;
@@ -70,12 +73,13 @@ export async function judgeVm<Planned extends PlannedCopy>(
   ]);
   const ofFacts = checkVm(purpose, facts);
   const held = await holdBlocks({ world: context.world, journal: context.store.journal }, purpose, facts, ofFacts);
-  const others = [...held, ...files, ...checkPlacement(context, question, facts)];
+  const avoidsRisks = purpose === "migration" && request !== undefined && isOptionalMove(request.asked);
+  const trial = avoidsRisks && !isBlocked(ofFacts) ? await checkTrial(context, question.vm, facts) : [];
+  const known = [...held, ...knownProblemsOfTarget(facts, ofFacts, context.world.knowledge), ...trial];
+  const others = [...known, ...files, ...checkPlacement(context, question, facts)];
   const decided = (found: readonly CheckResult[]): readonly CheckResult[] => {
     if (request === undefined) return found;
-    const { origin, isOptional = false, by } = request.asked;
-    const avoidsRisks = purpose === "migration" && (origin === "drs" || isOptional);
-    return acceptBlocks(avoidsRisks ? withoutOptionalRisks(facts, found) : found, request.accept, by);
+    return acceptBlocks(avoidsRisks ? withoutOptionalRisks(facts, found) : found, request.accept, request.asked.by);
   };
   const again = ({ predicted, checks, stream }: PlannedCopy): Expectation => {
     const impact = networkImpact(facts, predicted, purpose === "restart");
@@ -84,7 +88,7 @@ export async function judgeVm<Planned extends PlannedCopy>(
     const safe = purpose === "migration" ? withoutOwnRisks(facts, found, chooses) : found;
     return { checks: decided(safe), predicted, network: impact.network };
   };
-  const copy = await planCopy(facts, () => isBlocked(decided([...ofFacts, ...held])));
+  const copy = await planCopy(facts, () => isBlocked(decided([...ofFacts, ...known])));
   return { ...again(copy), facts, copy, again };
 }
 

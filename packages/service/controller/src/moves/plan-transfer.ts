@@ -1,4 +1,3 @@
-import { defined } from "@trunkline/model";
 import {
   chooseTransfer,
   chooseTransport,
@@ -10,12 +9,14 @@ import {
   memoryPathBps,
   needsSynchronousWrites,
   paceOf,
+  portWaitMsOf,
   predict,
   unknown,
   usualDowntimeMs,
   withWorstLong,
   worstOf,
 } from "@trunkline/migration";
+import { defined } from "@trunkline/model";
 import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
 import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
@@ -85,12 +86,13 @@ export async function planTransfer(
   const declared = lowerOf(cardBps, pathBps);
   const onPath = recentOf(ofAny.filter((move) => isSamePath(move, request)).flatMap((move) => finished(move)));
   const expectedBps = lowerOf(rateBps, roomBps);
+  const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
   const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
     history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
-    pace: paceOf(onPath),
+    pace: { ...pace, prepareMs: pace.prepareMs + portWaitMs },
     rateBps: lowerOf(expectedBps ?? declared, pathBps),
     // Compare with a tolerance of one step, because the requested rate is rounded to steps as well.
     isShare:
@@ -128,7 +130,12 @@ export async function planTransfer(
   const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
   const linkBps = transport.kind === "relay" ? knownRateBps({ ...known, rateBps: declared }) : undefined;
-  const rest = defined({ ...(disks.length === 0 ? {} : copied), rateBps, linkBps });
+  const rest = defined({
+    ...(disks.length === 0 ? {} : copied),
+    rateBps,
+    linkBps,
+    portWaitMs: portWaitMs === 0 ? undefined : portWaitMs,
+  });
   const choose = (dirtied: readonly DirtySample[]): TransferChoice => {
     const choice = chooseTransfer(spec, request.vmName, { ...input, dirtied });
     return { ...choice, plan: { ...choice.plan, ...rest } };
@@ -274,13 +281,14 @@ export function finished({ request, report }: JournalMove, runsOn?: HostName): r
   if (report?.outcome !== "completed" || measured?.bytesSent === undefined || measured.downtimeMs === undefined)
     return [];
   const { bytesSent, downtimeMs, moveMs, rounds, phases, copy } = measured;
+  const waitedMs = request.plan?.portWaitMs ?? 0;
   return [
     {
       bytesSent,
       downtimeMs,
-      totalMs: moveMs,
+      totalMs: moveMs - waitedMs,
       rounds: rounds ?? 1,
-      phases,
+      phases: waitedMs === 0 ? phases : { ...phases, preparing: (phases["preparing"] ?? waitedMs) - waitedMs },
       ...rateBoundOf(request),
       ...(request.plan?.downtimeRises === false ? { maxDowntimeMs: request.plan.maxDowntimeMs } : {}),
       isLatest: request.target === runsOn,

@@ -88,7 +88,13 @@ it("the ban ends when the VM answers another host from the target", async () => 
 it("a controller asks a VM that is cut off with growing pauses, until it answers", async () => {
   const { clock, world, journal, guest, report } = cluster(cutOff);
   const snapshot = () => ({ vms: [{ id: "1", host: target }] }) as unknown as Snapshot;
-  await new CutOffVms({ world, store: { journal }, snapshot, log: { warn: () => undefined } }).start(never);
+  await new CutOffVms({
+    world,
+    store: { journal },
+    snapshot,
+    log: { warn: () => undefined },
+    moveBack: async () => undefined,
+  }).start(never);
   await clock.finish(clock.sleep(3_600_000, never).then(() => guest.answersTo.push("kvm1")));
   expect(report()?.reached).toBe(true);
   expect(guest.pings).toBeLessThan(80);

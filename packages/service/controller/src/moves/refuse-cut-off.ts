@@ -34,7 +34,7 @@ export async function refuseCutOff(
 }
 
 /** Reads back to `sinceMs`, however many refusals and other moves have followed. */
-async function lastVerified(
+export async function lastVerified(
   journal: CorrectedJournal,
   host: HostName,
   sinceMs: number,

@@ -13,6 +13,7 @@ import type { Fabric } from "@trunkline/fabric";
 import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { controllerLimits } from "../limits.ts";
 import type {
   ClusterPlane,
   FabricAnswer,
@@ -25,6 +26,7 @@ import { fabricNow, placementsOf } from "./fabric-now.ts";
 import type { FabricParts } from "./fabric-now.ts";
 import { healthOf } from "./network-health.ts";
 import type { NetworkReading } from "./network-health.ts";
+import { networkMatrix } from "./network-matrix.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
@@ -34,8 +36,6 @@ import { sharedLimits } from "@trunkline/ports";
 const limits = {
   /** Maximum age of the reading on which alarms are based. */
   healthMs: 30_000,
-  /** Largest cluster whose hosts are read for alarms. Each reading runs a command on every host. */
-  healthHosts: 64,
   /** Interval at which the hosts of a larger cluster are read while traffic is measured. */
   wholeMs: 600_000,
 } as const;
@@ -55,13 +55,13 @@ interface RecentReading {
 export class FabricAccess implements FabricPlane {
   readonly #options: FabricAccessOptions;
 
-  readonly #vms: VmDescriptions;
+  readonly descriptions: VmDescriptions;
   #recent: RecentReading | undefined;
   #whole: { readonly atMs: number; readonly fabric: Fabric } | undefined;
 
   constructor(options: FabricAccessOptions) {
     this.#options = options;
-    this.#vms = new VmDescriptions(options.world);
+    this.descriptions = new VmDescriptions(options.world);
   }
 
   async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
@@ -90,7 +90,7 @@ export class FabricAccess implements FabricPlane {
   /** Returns a fabric with the VMs' NICs. In a large cluster, it may be some minutes old. */
   async withVms(): Promise<Fabric> {
     const { clock, inventory } = this.#options.world;
-    if (inventory.hosts.length <= limits.healthHosts) return (await this.#readRecently().reading).fabric;
+    if (inventory.hosts.length <= controllerLimits.watchedHosts) return (await this.#readRecently().reading).fabric;
     if (this.#whole === undefined || clock.nowMs() - this.#whole.atMs >= limits.wholeMs) {
       const { fabric } = await this.#readAll(false, clock.deadline(limits.wholeMs));
       this.#whole = { atMs: clock.nowMs(), fabric };
@@ -98,9 +98,9 @@ export class FabricAccess implements FabricPlane {
     return this.#whole.fabric;
   }
 
-  /** Makes the next question read the network again, because new samples have arrived. */
+  /** Makes the next question read the network again, because new samples or test results have arrived. */
   outdate(): void {
-    if (this.#options.world.inventory.hosts.length <= limits.healthHosts) this.#recent = undefined;
+    if (this.#options.world.inventory.hosts.length <= controllerLimits.watchedHosts) this.#recent = undefined;
   }
 
   #readRecently(): RecentReading {
@@ -108,7 +108,7 @@ export class FabricAccess implements FabricPlane {
     const atMs = clock.nowMs();
     if (this.#recent === undefined || atMs - this.#recent.atMs >= limits.healthMs) {
       const deadline = clock.deadline(sharedLimits.questionMs);
-      const isLarge = inventory.hosts.length > limits.healthHosts;
+      const isLarge = inventory.hosts.length > controllerLimits.watchedHosts;
       this.#recent = { atMs, reading: isLarge ? this.#readSwitches(deadline) : this.#readAll(false, deadline) };
     }
     return this.#recent;
@@ -126,9 +126,9 @@ export class FabricAccess implements FabricPlane {
     const snapshot = cluster.own();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
     const reading = readFabric(world, signal, { freshAt: isFresh ? "all" : [] });
-    const [hosts, { vms, hosts: places, silent }] = await Promise.all([
+    const [hosts, { vms, placed, hosts: places, silent }] = await Promise.all([
       readLinuxHosts(world, up, reading, signal),
-      this.#vms.read(snapshot, signal, isFresh),
+      this.descriptions.read(snapshot, signal, isFresh ? "many" : "few"),
       reading,
     ]);
     const unread = [...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const]));
@@ -144,8 +144,14 @@ export class FabricAccess implements FabricPlane {
         .hosts.flatMap((host) => (isInStandby(host) || host.standby?.phase === "turning-off" ? [host.name] : [])),
     );
     const awake = (devices: Iterable<readonly [string, string]>) => [...devices].filter(([name]) => !asleep.has(name));
+    const tested = snapshot.hosts.flatMap(({ name }) => (asleep.has(name) ? [] : [name]));
+    const { knowledge } = world;
     return {
       ...answer,
+      matrix:
+        tested.length === 0
+          ? undefined
+          : networkMatrix({ knowledge, fabric: answer.fabric, snapshot, hosts: tested, vms: placed }),
       silent: new Map(awake([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)])),
       gaps: new Map([
         ...gapsOf("the network of", awake([...silent, ...unread])),

@@ -10,6 +10,8 @@ import type { LoadOfLink } from "./port-loads.ts";
 export interface NetworkSettings extends FabricSettings {
   readonly measureTraffic: boolean;
   readonly sampleIntervalMs: number;
+  /** Absent or 0: the networks of the hosts are tested only after changes and on request. */
+  readonly testIntervalMs?: number;
 }
 
 export interface Counters {

@@ -11,9 +11,10 @@ export interface NetworkReading extends FabricAnswer {
 
 export async function healthOf(reading: Promise<NetworkReading>): Promise<NetworkHealth> {
   try {
-    const { fabric, silent, documentProblem, gaps, isPartial } = await reading;
+    const { fabric, silent, documentProblem, gaps, isPartial, matrix } = await reading;
     const index = indexFabric(fabric);
     const verdict = networkVerdict(index, {
+      matrix,
       unread: [...silent.keys()],
       isDocumentIgnored: documentProblem !== undefined,
     });
@@ -24,6 +25,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
           ? notChecked("the hosts of a large cluster are checked only on request: trunkline fabric check")
           : verdict,
       findings: checkFabric(index),
+      matrix,
       index: trafficIndex(index),
       isWhole: isPartial !== true && silent.size === 0 && documentProblem === undefined,
       gaps: [...[...gaps].map(([subject, why]) => ({ subject, why })), ...document],

@@ -1,24 +1,26 @@
 /** Reads the NICs of all running and paused VMs for the fabric. Each call refreshes only some VMs of a large host. */
+import type { PlacedVm } from "@trunkline/migration";
 import { grouped, messageOf } from "@trunkline/model";
-import type { Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
+import type { VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
 const limits = {
   /** Maximum number of known VMs of one host that a call reads again, oldest first. Each costs five calls to libvirt. */
-  refreshedVms: 20,
-  /** The same for the regular reading that alarms use. */
-  regularVms: 2,
+  refreshedVms: { many: 20, few: 2, none: 0 },
   /** Time limit for the VMs of one host. A command waits longer for the whole answer. */
   hostMs: 45_000,
 } as const;
 
 export interface ActiveVms {
   readonly vms: readonly VmDescription[];
+  readonly placed: readonly PlacedVm[];
   /** The host of each VM by its name. */
   readonly hosts: ReadonlyMap<string, string>;
   /** Hosts with VMs that could not be read, and the reason. */
   readonly silent: ReadonlyMap<string, string>;
 }
+
+type SeenVm = Pick<VmObservation, "id" | "name" | "host" | "macs" | "power" | "isLastSeen">;
 
 interface Cached {
   readonly description: VmDescription;
@@ -26,7 +28,7 @@ interface Cached {
   readonly readAtMs: number;
 }
 
-const placeOf = ({ name, host, macs }: VmObservation): string => [name, host, ...macs].join(" ");
+const placeOf = ({ name, host, macs }: SeenVm): string => [name, host, ...macs].join(" ");
 
 export class VmDescriptions {
   readonly #world: World;
@@ -36,8 +38,12 @@ export class VmDescriptions {
     this.#world = world;
   }
 
-  async read(snapshot: Snapshot, signal: AbortSignal, isFresh = true): Promise<ActiveVms> {
-    const refreshed = isFresh ? limits.refreshedVms : limits.regularVms;
+  async read(
+    snapshot: { readonly vms: readonly SeenVm[] },
+    signal: AbortSignal,
+    refresh: keyof typeof limits.refreshedVms = "many",
+  ): Promise<ActiveVms> {
+    const refreshed = limits.refreshedVms[refresh];
     const inState = (state: string) => snapshot.vms.filter(({ power, isLastSeen }) => power === state && !isLastSeen);
     // A migrating VM has a paused copy on its target, which the running copy replaces here.
     const active = [...new Map([...inState("paused"), ...inState("running")].map((vm) => [vm.id, vm])).values()];
@@ -51,7 +57,7 @@ export class VmDescriptions {
     await Promise.all(
       [...grouped(active, ({ host }) => host)].map(async ([host, vms]) => {
         const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
-        const ageOf = ({ id }: VmObservation): number => cached.get(id)?.readAtMs ?? 0;
+        const ageOf = ({ id }: SeenVm): number => cached.get(id)?.readAtMs ?? 0;
         const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
         for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, refreshed)])
           try {
@@ -65,6 +71,10 @@ export class VmDescriptions {
       }),
     );
     const hosts = new Map(active.map(({ name, host }) => [name, host]));
-    return { vms: [...cached.values()].map(({ description }) => description), hosts, silent };
+    const placed = active.flatMap(({ id, host }) => {
+      const vm = cached.get(id)?.description;
+      return vm === undefined ? [] : [{ vm, host }];
+    });
+    return { vms: [...cached.values()].map(({ description }) => description), placed, hosts, silent };
   }
 }

@@ -37,6 +37,7 @@ import type {
   MoveId,
   MoveOptions,
   MovePreview,
+  NetworkMatrix,
   OnFailure,
   PoolStatus,
   PowerAutomation,
@@ -51,9 +52,9 @@ import type {
   Slowdown,
   Snapshot,
   StandbyPreview,
+  StatusVerdict,
   SwitchStatus,
   TrafficStatus,
-  StatusVerdict,
   VmAudit,
   VmId,
   VmObservation,
@@ -75,9 +76,11 @@ export interface FabricAnswer {
   readonly fabric: Fabric;
   readonly silent: ReadonlyMap<string, string>;
   readonly documentProblem?: string;
+  /** Absent if no libvirt host was read. */
+  readonly matrix?: NetworkMatrix | undefined;
 }
 
-export interface NetworkHealth {
+export interface NetworkHealth extends Pick<FabricAnswer, "matrix"> {
   readonly verdict: StatusVerdict;
   readonly findings: readonly Finding[];
   /** Absent if the network could not be read. */
@@ -407,6 +410,11 @@ export interface FabricPlane {
   changePorts(changes: readonly PortChange[], actor: string, signal: AbortSignal): Promise<readonly PortChange[]>;
 }
 
+export interface ReadinessPlane {
+  /** Tests the networks and the settings of all hosts that answer. `FabricPlane.readWithHosts` returns the results. */
+  test(signal: AbortSignal): Promise<void>;
+}
+
 export interface TrafficPlane {
   status(): TrafficStatus;
   ofVm(vm: { readonly id: VmId; readonly name: string }): Promise<VmTraffic>;
@@ -465,6 +473,7 @@ export interface ControlPlane {
   readonly failover: FailoverPlane;
   readonly updates: UpdatePlane;
   readonly fabric: FabricPlane;
+  readonly readiness: ReadinessPlane;
   readonly traffic: TrafficPlane;
   readonly storage: StoragePlane;
   readonly automation: AutomationPlane;

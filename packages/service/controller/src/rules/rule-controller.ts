@@ -4,11 +4,12 @@ import type { Rule, RulePreview, RuleStatus, RuleVm, Snapshot } from "@trunkline
 import { uriOfHost } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { BalanceLoop } from "../balance/balance-loop.ts";
+import type { BalanceSpec, NetworkHealth, RulePlane, RuleSpec, UnmatchedNames } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { NetworkHealth, RulePlane, RuleSpec, UnmatchedNames } from "../plane/control-plane.ts";
 import { RecentPreviews } from "../state/recent-previews.ts";
+import type { PreviewedMoves } from "../state/recent-previews.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
@@ -192,7 +193,10 @@ export class RuleController implements RulePlane {
     for (const { id, name } of members) {
       const target = shown.findLast(({ vm }) => vm === id)?.target;
       if (target !== undefined && !kept.some((move) => move.vm === id && move.target === target))
-        throw new TrunklineError("plan.changed", `${name} can no longer migrate to ${target}, so the rule was not stored`);
+        throw new TrunklineError(
+          "plan.changed",
+          `${name} can no longer migrate to ${target}, so the rule was not stored`,
+        );
     }
   }
 
@@ -253,4 +257,7 @@ const withWarnings = (status: RuleStatus, added: readonly string[]): RuleStatus 
 const subjectOf = (rule: Rule): string => JSON.stringify({ ...rule, createdAt: null, createdBy: null });
 
 /** Uses the lowest balance level that applies rules of this kind. */
-const planSpecOf = ({ level }: Rule): BalanceSpec => ({ threshold: level === "must" ? 1 : 2, maxMoves: limits.ruleMoves });
+const planSpecOf = ({ level }: Rule): BalanceSpec => ({
+  threshold: level === "must" ? 1 : 2,
+  maxMoves: limits.ruleMoves,
+});

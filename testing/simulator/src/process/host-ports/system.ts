@@ -78,6 +78,7 @@ export const simulatedDiagnostics = (line: HostLine): HostDiagnostics => ({
     await line.ask(signal, ({ migrationAddress, spec: { migration } }) =>
       known(migrationAddress === address || (migration?.also ?? []).some((own) => own.address === address)),
     ),
+  missingPrograms: async (signal) => await line.ask(signal, () => known({ names: [] })),
   clockSkewMs: async (signal) => await line.ask(signal, () => known(0)),
   pingAccess: async (signal) => await line.ask(signal, () => known({ kind: "allowed" } as const)),
   rootAccess: async (signal) => await line.ask(signal, () => known({ kind: "root" } as const)),

@@ -4,9 +4,9 @@ import type { CheckResult, VmNic } from "@trunkline/model";
 import { dropsAll, dropsUsually, filtersFor, passesAllOf } from "../../firewall/filters.ts";
 import type { Filter } from "../../firewall/filters.ts";
 import type { AddressFamily, BridgeFirewall, FirewallChain, PacketKind } from "../../firewall/rules.ts";
-import type { MoveFacts } from "../facts.ts";
 import { passBridgeFix } from "./host-fixes.ts";
 import { lostConnections, mayFilterAccept } from "./network-filters.ts";
+import type { BridgeFacts } from "./network-filters.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import type { BridgePath, HostBridge } from "./nic-facts.ts";
 
@@ -23,7 +23,7 @@ interface Flow extends Pick<PacketKind, "protocol" | "state"> {
 /** Returns the filters of one host for a flow. */
 type Side = (traffic: Traffic, flow: Flow) => readonly Filter[];
 
-export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): readonly CheckResult[] {
+export function bridgeFirewall(facts: BridgeFacts, nic: VmNic, path: BridgePath): readonly CheckResult[] {
   const { vm, source, target } = facts;
   const { targetFirewall, sourceFirewall } = path;
   const bridge = bridgeOfNic(nic, facts.targetNetworking);

@@ -5,7 +5,11 @@ import type { MoveFacts } from "../facts.ts";
 import { openPortsFix } from "./host-fixes.ts";
 import { lackText } from "./vlan-trunked.ts";
 
-export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
+interface PathFacts extends Pick<MoveFacts, "source" | "target" | "fabric" | "migrationNetwork"> {
+  readonly targetHost: Pick<MoveFacts["targetHost"], "known">;
+}
+
+export function migrationNetwork(facts: PathFacts): readonly CheckResult[] {
   const rule = "migration-network";
   const { source, target } = facts;
   const { sourceAddress, targetAddress, vlan, reaches, isPortOpen, lostBytes, isFound, avoided } =

@@ -3,6 +3,20 @@ import { commandLine } from "@trunkline/model";
 import type { CheckResult, NetworkFilter } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 
+/** What the checks of the target's bridges need. The regular test of a host has no more than this. */
+export type BridgeFacts = Pick<
+  MoveFacts,
+  | "vm"
+  | "source"
+  | "target"
+  | "driver"
+  | "sourceNetworking"
+  | "targetNetworking"
+  | "bridgePaths"
+  | "guestTraffic"
+  | "equipment"
+>;
+
 /** Judges filters that the target has. */
 export function sameFilters(facts: MoveFacts): Pick<CheckResult, "severity" | "message" | "fix"> | undefined {
   const { source, target, sourceFilters } = facts;
@@ -24,16 +38,16 @@ export function sameFilters(facts: MoveFacts): Pick<CheckResult, "severity" | "m
   };
 }
 
-export function filtersTrackConnections(facts: MoveFacts): readonly CheckResult[] {
+export function filtersTrackConnections(facts: BridgeFacts): readonly CheckResult[] {
   const isTracked = mayFilterAccept(facts) && filtersOnTarget(facts).some(({ dropsConnections }) => dropsConnections);
   return isTracked ? [lostConnections(facts, facts.vm.name, "a network filter")] : [];
 }
 
 /** True if libvirt adds rules that accept the VM's packets before the host's own rules see them. */
-export const mayFilterAccept = (facts: MoveFacts): boolean =>
+export const mayFilterAccept = (facts: BridgeFacts): boolean =>
   filtersOnTarget(facts).some(({ acceptsConnections }) => acceptsConnections);
 
-export const lostConnections = ({ vm, source, target }: MoveFacts, subject: string, by: string): CheckResult => ({
+export const lostConnections = ({ vm, source, target }: BridgeFacts, subject: string, by: string): CheckResult => ({
   rule: "connection-tracking",
   severity: "warn",
   subject,
@@ -41,5 +55,5 @@ export const lostConnections = ({ vm, source, target }: MoveFacts, subject: stri
   fix: `synchronise the connections of ${source} and ${target} with conntrackd, or accept the VM's traffic by rules without states`,
 });
 
-const filtersOnTarget = ({ equipment }: MoveFacts): readonly NetworkFilter[] =>
+const filtersOnTarget = ({ equipment }: BridgeFacts): readonly NetworkFilter[] =>
   (equipment.known ? equipment.value.usedFilters : undefined) ?? [];

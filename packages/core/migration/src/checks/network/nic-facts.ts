@@ -154,13 +154,16 @@ export const networkOfNic = ({ network }: VmNic, { networks }: HostNetworking): 
  */
 export function vlansOn(nic: VmNic, networking: HostNetworking): readonly number[] {
   const network = networkOfNic(nic, networking);
-  const { vlans, portGroup, inheritsVlans = vlans.length === 0 || portGroup !== undefined } = nic;
-  if (network === undefined || !inheritsVlans) return vlans;
+  const { vlans, portGroup } = nic;
+  if (network === undefined || !takesHostVlans(nic)) return vlans;
   const group = network.portGroups?.find(({ name, isDefault }) =>
     portGroup === undefined ? isDefault : name === portGroup,
   );
   return group !== undefined && group.vlans.length > 0 ? group.vlans : (network.vlans ?? []);
 }
+
+export const takesHostVlans = ({ vlans, portGroup, inheritsVlans }: VmNic): boolean =>
+  inheritsVlans ?? (vlans.length === 0 || portGroup !== undefined);
 
 /** Returns the VLANs of a NIC on its own host. Undefined if they come from a network that could not be read. */
 export function currentVlans(nic: VmNic, networking: HostNetworking | undefined): readonly number[] | undefined {

@@ -15,7 +15,9 @@ export interface NicVlan {
   readonly uplinks: UplinkVerdict | undefined;
 }
 
-export function vlansOfNic({ fabric, source, target, sourceNetworking }: MoveFacts, nic: VmNic): readonly NicVlan[] {
+type NicHosts = Pick<MoveFacts, "fabric" | "source" | "target"> & Partial<Pick<MoveFacts, "sourceNetworking">>;
+
+export function vlansOfNic({ fabric, source, target, sourceNetworking }: NicHosts, nic: VmNic): readonly NicVlan[] {
   const index = indexFabric(fabric);
   const label = nic.network === undefined ? {} : { network: nic.network };
   const attachments = attachmentsOf(nic, sourceNetworking);

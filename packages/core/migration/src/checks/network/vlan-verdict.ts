@@ -3,6 +3,7 @@
  * Packets overrule only descriptions, never a port that was read from its device.
  */
 import { indexFabric, isRoutedAcross } from "@trunkline/fabric";
+import type { FabricIndex } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import type { VlanProof } from "./nic-facts.ts";
@@ -106,10 +107,14 @@ function proofsThatCount({ vm, vlanProofs, fabric, source, target }: MoveFacts):
   const index = indexFabric(fabric);
   return vlanProofs.filter((proof) => {
     const vlans = vm.nics.find(({ mac }) => mac === proof.mac)?.vlans ?? [];
-    const segments = vlans.flatMap((vlan) => index.segmentsOfVlan(vlan, target));
-    return wasHeard(proof) !== false || !segments.some(({ name }) => isRoutedAcross(index, name, source, target));
+    return wasHeard(proof) !== false || !isRouted(index, vlans, source, target);
   });
 }
+
+export const isRouted = (index: FabricIndex, vlans: readonly number[], source: string, target: string): boolean =>
+  vlans.some((vlan) =>
+    index.segmentsOfVlan(vlan, target).some(({ name }) => isRoutedAcross(index, name, source, target)),
+  );
 
 const wasHeard = (proof: VlanProof | undefined): boolean | undefined =>
   proof?.isHeard.known === true ? proof.isHeard.value : undefined;

@@ -17,6 +17,7 @@ import { fixFabric } from "../../fabric/fix.ts";
 import { demandKnown, movesOf, openFabric, openWithGaps } from "../../fabric/open-fabric.ts";
 import type { FabricOptions } from "../../fabric/open-fabric.ts";
 import { effectsWithout } from "../../fabric/without.ts";
+import { matrixLines } from "../../output/matrix-text.ts";
 import { exitCode, printJson, printText, note, writeDocumentTo } from "../../output/print.ts";
 import {
   effectLines,
@@ -70,7 +71,9 @@ export function addFabricCommands(program: Command): void {
       "--without <device[/port]>",
       "show only the effects of a failure of this device, or of the link at this port",
     )
-    .description("show problems and their fixes; exit code 1 if a problem is critical")
+    .description(
+      "test the networks of all hosts, and show problems with their fixes; exit code 1 if a problem is critical or a network is missing",
+    )
     .action(async (_: unknown, command: Command) => {
       await check(command.optsWithGlobals<CheckOptions>());
     });
@@ -151,7 +154,8 @@ const gatewaysIn = (fabric: Fabric, segment: string): string =>
     .join(", ") || "–";
 
 async function check(options: CheckOptions): Promise<void> {
-  const { fabric, ...gaps } = await openWithGaps(options);
+  const isWhatIf = options.move !== undefined || options.without !== undefined;
+  const { fabric, ...gaps } = await openWithGaps(options, isWhatIf ? "fabric.show" : "fabric.test");
   if (options.without !== undefined) {
     const { without, effects } = effectsWithout(fabric, options.without, movesOf(options.move, fabric));
     if (options.json === true) printJson({ without, effects });
@@ -162,10 +166,16 @@ async function check(options: CheckOptions): Promise<void> {
   const findings = findingsOf(fabric, movesOf(options.move, fabric));
   const verdict = networkVerdict(indexFabric(fabric), gaps);
   const summary = verdictLine("network", verdict);
-  if (options.json === true) printJson({ findings, verdict });
+  if (options.json === true) printJson({ findings, verdict, matrix: gaps.matrix });
   else if (options.move !== undefined) printText([moveFindingLines(findings), "", summary]);
-  else printText(findings.length === 0 ? summary : [summary, findingLines(findings)]);
-  process.exitCode = findings.some(({ severity }) => severity === "block") ? exitCode.failed : exitCode.success;
+  else
+    printText([
+      summary,
+      findings.length === 0 ? [] : findingLines(findings),
+      gaps.matrix === undefined ? [] : matrixLines(gaps.matrix),
+    ]);
+  const isBad = findings.some(({ severity }) => severity === "block") || (!isWhatIf && verdict.state === "bad");
+  process.exitCode = isBad ? exitCode.failed : exitCode.success;
 }
 
 async function path(from: string, to: string, options: PathOptions): Promise<void> {

@@ -59,6 +59,9 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
       defaultVlan: isVlanAware ? defaultVlan : undefined,
       isStandby: linkinfo?.info_slave_data?.state === "BACKUP" ? (true as const) : undefined,
       isBlocked: linkinfo?.info_slave_data?.state === "blocking" ? (true as const) : undefined,
+      isOpening: ["listening", "learning"].includes(String(linkinfo?.info_slave_data?.state))
+        ? (true as const)
+        : undefined,
       // A port listens and then learns, each for the forward delay. `ip` prints it in hundredths of a second.
       portDelayMs:
         data?.stp_state === 1 && typeof data.forward_delay === "number" ? 2 * data.forward_delay * 10 : undefined,

@@ -13,8 +13,19 @@ export async function sendReverseArp(
   signal: AbortSignal,
 ): Promise<Known<true>> {
   const pairs = frames.flatMap(({ device, mac, tags, bytes }) => [device, frameOf(mac, tags, bytes)]);
-  return await run(shell, ["sh", "-c", script, "trunkline-send", perl, python, ...pairs], signal);
+  return await run(shell, sendCommand(pairs), signal);
 }
+
+/** @param pairs a device and its frame, in turns. */
+export const sendCommand = (pairs: readonly string[]): readonly string[] => [
+  "sh",
+  "-c",
+  script,
+  "trunkline-send",
+  perl,
+  python,
+  ...pairs,
+];
 
 export async function teachBridge(
   shell: HostShell,
@@ -46,11 +57,11 @@ async function run(
   });
 }
 
-/** Returns a reverse ARP request (RFC 903) in hexadecimal digits. */
-function frameOf(mac: string, tags: readonly number[], bytes = shortestPacketBytes): string {
+/** Returns a reverse ARP request (RFC 903) in hexadecimal digits. @param asked the address that it asks about. */
+export function frameOf(mac: string, tags: readonly number[], bytes = shortestPacketBytes, asked = mac): string {
   const sender = mac.replaceAll(":", "");
   const tagged = tags.map((tag) => `8100${tag.toString(16).padStart(4, "0")}`).join("");
-  const request = `0001080006040003${sender}00000000${sender}00000000`;
+  const request = `0001080006040003${sender}00000000${asked.replaceAll(":", "")}00000000`;
   return `ffffffffffff${sender}${tagged}8035${request.padEnd(2 * bytes, "0")}`;
 }
 

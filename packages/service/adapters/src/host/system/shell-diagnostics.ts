@@ -4,6 +4,7 @@ import type { HostDiagnostics, PingAccess, RootAccess } from "@trunkline/ports";
 import { notFound, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { lacksPermission, runNetworkTool, sudo } from "../../shell/privileges.ts";
+import { listPrograms, missingProgramsIn } from "./programs.ts";
 
 const limits = {
   /** Timeout of one command. A person waits for the result. */
@@ -19,6 +20,10 @@ export function shellDiagnostics(shell: HostShell): HostDiagnostics {
   ): Promise<Known<Found>> =>
     await unknownOnError(async () => read(await shell.run(command, { timeoutMs: limits.commandMs, signal })));
   return {
+    missingPrograms: async (signal) =>
+      await ask(listPrograms, signal, (answer) =>
+        answer.status === 0 ? known(missingProgramsIn(answer.stdout)) : unknown(whyOf(answer)),
+      ),
     // Empty output means that the host lacks the address. A failed command, including ssh, means unknown.
     hasAddress: async (address, signal) =>
       await ask(["ip", "-o", "addr", "show", "to", address], signal, (answer) =>

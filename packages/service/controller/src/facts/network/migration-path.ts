@@ -1,7 +1,7 @@
 import { unknown } from "@trunkline/migration";
 import type { MigrationNetworkFacts } from "@trunkline/migration";
 import type { Fabric } from "@trunkline/fabric";
-import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trunkline/model";
+import type { HostName, Inventory, MigrationInterface } from "@trunkline/model";
 import type { HostPackets, PingRoute } from "@trunkline/ports";
 import { networkOfHost } from "../../discovery/known-networks.ts";
 import { sharedNetworks } from "../../discovery/shared-networks.ts";
@@ -9,6 +9,22 @@ import { noShell } from "@trunkline/ports";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { controllerLimits } from "../../limits.ts";
 import { migrationPortTest } from "./migration-ports.ts";
+import type { OtherMigration } from "./migration-ports.ts";
+
+/** Tests the port if the target answers ping. Otherwise the choice of the path has tested it. */
+export async function testMigrationPath(
+  world: InformedWorld,
+  [from, to]: readonly [HostName, HostName],
+  alongside: readonly OtherMigration[],
+  signal: AbortSignal,
+): Promise<MigrationNetworkFacts> {
+  const [path, testPort] = await Promise.all([
+    chooseMigrationPath(world, from, to, alongside, signal),
+    migrationPortTest(world, [from, to], alongside, signal),
+  ]);
+  if (path.targetAddress === undefined || !isReached(path) || path.isPortOpen !== undefined) return path;
+  return { ...path, ...(await testPort(path.targetAddress, "long")) };
+}
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the
@@ -18,7 +34,7 @@ export async function chooseMigrationPath(
   world: InformedWorld,
   from: HostName,
   to: HostName,
-  alongside: readonly MoveRequest[],
+  alongside: readonly OtherMigration[],
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
   const [source, target] = [from, to].map((name) => migrationInterfacesOf(world.inventory, name));
@@ -43,7 +59,7 @@ async function findPath(
   world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   declared: MigrationInterface | undefined,
-  alongside: readonly MoveRequest[],
+  alongside: readonly OtherMigration[],
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
   const [source, target, ports] = await Promise.all([
@@ -93,7 +109,7 @@ async function withTcpTests(
   world: InformedWorld,
   [from, to]: readonly [HostName, HostName],
   paths: readonly MigrationNetworkFacts[],
-  alongside: readonly MoveRequest[],
+  alongside: readonly OtherMigration[],
   signal: AbortSignal,
 ): Promise<readonly MigrationNetworkFacts[]> {
   const first = paths.findIndex(isReached);
@@ -126,7 +142,7 @@ const migrationInterfacesOf = ({ hosts }: Inventory, name: HostName): readonly M
 };
 
 const addressOf = (
-  { plan }: MoveRequest,
+  { plan }: OtherMigration,
   migrationInterfaces: readonly MigrationInterface[] = [],
 ): string | undefined => plan?.targetAddress ?? migrationInterfaces[0]?.address;
 

@@ -12,6 +12,8 @@ type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress
   readonly isPortOpen: Known<boolean>;
 };
 
+export type OtherMigration = Pick<MoveRequest, "target" | "plan">;
+
 export type PortTest = (address: string, timeout: "brief" | "long") => Promise<PortResult>;
 
 /** One port for the memory, and one for the disks. */
@@ -25,7 +27,7 @@ const portsPerMigration = 2;
 export async function migrationPortTest(
   world: World,
   [from, to]: readonly [HostName, HostName],
-  alongside: readonly MoveRequest[],
+  alongside: readonly OtherMigration[],
   signal: AbortSignal,
 ): Promise<PortTest> {
   const range: Known<PortRange> =

@@ -11,6 +11,7 @@ import { takeOffSnapshots } from "../carried-descriptions.ts";
 import { moveStoppedVm, removeDefinition } from "../stopped-vm.ts";
 import { carryDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
+import { awaitForwarding } from "./port-wait.ts";
 import { withOutage } from "./target-outage.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -30,6 +31,8 @@ export class EffectRunner {
   #transfer: Transfer | undefined;
   #hasPerformEnded = false;
   #verifying: Promise<VerificationResult | undefined> | undefined;
+  /** Aborts after the state machine has received a cancellation. */
+  readonly cancelled = new AbortController();
   verified: VerificationResult | undefined;
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
@@ -62,7 +65,7 @@ export class EffectRunner {
       case "prepare":
         return await this.#call("prepare", { kind: "prepared" }, async () => {
           await this.#openedTransfer.prepare(signal);
-          await this.#verification;
+          await Promise.all([this.#verification, this.#awaitPorts(signal)]);
         });
       case "perform":
         return await this.#call(
@@ -169,6 +172,14 @@ export class EffectRunner {
     while (!signal.aborted && !this.#hasPerformEnded) {
       if ((await tryRead(this.#source.abort(this.#request.vm, signal))).known) return;
       await this.#world.clock.sleep(limits.abortAgainMs, signal).catch(() => undefined);
+    }
+  }
+
+  async #awaitPorts(signal: AbortSignal): Promise<void> {
+    try {
+      await awaitForwarding(this.#world, this.#request, AbortSignal.any([signal, this.cancelled.signal]));
+    } catch (error) {
+      if (!this.cancelled.signal.aborted) throw error;
     }
   }
 

@@ -113,6 +113,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   const stopWatching = await watchHosts(options, mailbox, seen, abortController.signal);
   const onCancel = (): void => {
     mailbox.put({ kind: "cancel-requested" });
+    effects.cancelled.abort();
   };
   options.cancel.addEventListener("abort", onCancel, { once: true });
   const onLeave = (): void => mailbox.fail(options.leave?.reason);

@@ -10,6 +10,7 @@ import { readFabric } from "../../network/read-fabric.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
 import { openSession } from "./client-session.ts";
 import { pointsFor } from "./network-watch.ts";
+import { receivesTraffic } from "./received-traffic.ts";
 
 const limits = {
   /** Time for a login, the resolution of the address and an answer. */
@@ -66,6 +67,8 @@ async function passes(
       const before = { vlanProofs: [{ mac: unreached.nic, isHeard: known(true) }] };
       return (await broadcastsReceived(world, request, before, signal)).some((one) => one.hasArrived);
     }
+    case "traffic":
+      return hasArrived(await receivesTraffic(world, request, signal));
     case "vlan":
     case "size":
       return await carriesFrames(world, request, vm, unreached, signal);

@@ -12,8 +12,9 @@ import { lostFrames } from "./lost-frames.ts";
 import { watchLearning } from "./mac-learning.ts";
 import type { Learning } from "./mac-learning.ts";
 import { NetworkWatch } from "./network-watch.ts";
-import { judgeBroadcasts, judgeReach, withLostFrames } from "./reach.ts";
+import { judgeBroadcasts, judgeReach, wayBack, withLostFrames } from "./reach.ts";
 import type { Reach, Reception } from "./reach.ts";
+import { receivesTraffic } from "./received-traffic.ts";
 
 const limits = {
   /** Timeout for an answer after the move. The target then announces the VM again. */
@@ -105,7 +106,8 @@ export async function startVerification(
         fellSilentEarlier: one.lastAnswerAt !== null && Date.parse(one.lastAnswerAt) < earliestMs,
       }));
       const further = await announced;
-      const seen = await reachOf(world, { request, facts }, received, askSignal);
+      const answered = await reachOf(world, { request, facts }, received, askSignal);
+      const { trial = [], ...seen } = await withTrial(world, { request, facts }, answered, askSignal);
       const { reached, unreached, check } = withLostFrames(
         request,
         seen,
@@ -116,7 +118,7 @@ export async function startVerification(
         switchLearnedMs: learned.learnedMs,
         reached,
         unreached,
-        evidence: [check, ...remarks, ...evidence, ...further, ...learned.evidence, ...followed],
+        evidence: [check, ...trial, ...remarks, ...evidence, ...further, ...learned.evidence, ...followed],
       };
     },
     stop: async () => {
@@ -124,6 +126,29 @@ export async function startVerification(
       await listener.end();
     },
   };
+}
+
+/** A trial needs a result even if the VM answers nobody. Traffic that arrives may come from its own host, so it proves little. */
+async function withTrial(
+  world: InformedWorld,
+  { request, facts }: Pick<JudgedMove, "request" | "facts">,
+  reach: Reach,
+  signal: AbortSignal,
+): Promise<Reach & { readonly trial?: readonly CheckResult[] }> {
+  const { vmName, target, isTrial } = request;
+  const receives =
+    isTrial === true && reach.reached === null ? await receivesTraffic(world, request, signal) : undefined;
+  if (receives?.known !== true) return reach;
+  if (receives.value)
+    return {
+      ...reach,
+      trial: [
+        { rule: "network-trial", severity: "pass", subject: target, message: `${vmName} still receives traffic` },
+      ],
+    };
+  const message = `${vmName} runs on ${target}, but receives no traffic any more`;
+  const unreached = withConnectedNics(facts.vm).nics.map(({ mac }): Unreached => ({ nic: mac, test: "traffic" }));
+  return { reached: false, unreached, check: { ...reach.check, severity: "warn", message, fix: wayBack(request) } };
 }
 
 /** Uses the VM's broadcasts if it answers nobody. */

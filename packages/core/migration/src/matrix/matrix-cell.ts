@@ -1,0 +1,66 @@
+/** Combines the packet test of a network on a host with the ports that were read. */
+import { indexFabric, nicState, repairText } from "@trunkline/fabric";
+import type { Fabric, FabricIndex } from "@trunkline/fabric";
+import type { HostName, MatrixCell } from "@trunkline/model";
+import type { HostNetworking } from "../checks/network/nic-facts.ts";
+import { lackText } from "../checks/network/vlan-trunked.ts";
+import { vlansOfNic } from "../checks/network/vlan-uplinks.ts";
+import { isRouted } from "../checks/network/vlan-verdict.ts";
+import type { NetworkTest, UsedNetwork } from "./used-networks.ts";
+
+type NicState = ReturnType<typeof nicState>;
+
+export type CellState = Pick<MatrixCell, "state" | "message" | "fix" | "testedAt">;
+
+export const notTested: CellState = { state: "unknown", message: "not tested yet", fix: "trunkline fabric check" };
+
+export interface CellQuestion {
+  readonly fabric: Fabric;
+  readonly bridges: ReadonlyMap<HostName, HostNetworking>;
+  readonly network: UsedNetwork;
+  readonly host: HostName;
+  readonly test: NetworkTest | undefined;
+}
+
+function portsOf({ fabric, bridges, network, host }: Omit<CellQuestion, "test">): NicState | undefined {
+  const index = indexFabric(fabric);
+  const source = network.users[0]?.host ?? host;
+  const [found] = vlansOfNic({ fabric, source, target: host, sourceNetworking: bridges.get(source) }, network.nic);
+  if (found?.vlan === undefined || index.device(host) === undefined) return undefined;
+  return nicState(index, { nic: found.place, vlan: found.vlan }, host, source);
+}
+
+export const doPortsLack = (question: Omit<CellQuestion, "test">): boolean => portsOf(question)?.state === "cut-off";
+
+export function cellState(question: CellQuestion): CellState {
+  const { network, host, test } = question;
+  const index = indexFabric(question.fabric);
+  const read = portsOf(question);
+  const fault = read && faultOf(index, read);
+  if (fault !== undefined)
+    return test?.state === "ok" && test.doPortsLack === true
+      ? { ...fault, state: "unknown", message: `${fault.message}, but ${test.message}` }
+      : fault;
+  const isApart = test?.state === "missing" && test.group !== undefined;
+  const tested: CellState =
+    isApart && network.users.some((user) => isRouted(index, network.nic.vlans, user.host, host))
+      ? { state: "unknown", message: "LISP connects the sites, and does not forward test frames" }
+      : (test ?? notTested);
+  if (read?.state !== "connected" || (tested.state !== "unknown" && test?.doPortsLack !== true)) return tested;
+  return { state: "ok", message: `every port on the path to ${host} allows it` };
+}
+
+function faultOf(index: FabricIndex, { faults }: NicState): CellState | undefined {
+  const fault = faults.find(({ isStandby }) => !isStandby);
+  if (fault === undefined) return undefined;
+  if (fault.kind !== "path") {
+    const { problem, repair, advice } = fault;
+    return { state: "missing", message: problem, fix: repair.length > 0 ? repairText(index, repair) : advice };
+  }
+  const { gaps, repair } = fault.reach;
+  return {
+    state: "missing",
+    message: gaps.map((gap) => lackText(index, gap)).join("; "),
+    fix: repairText(index, repair),
+  };
+}

@@ -1,0 +1,123 @@
+/** Runs those checks of a migration that depend only on the target, with the VMs of the cluster as examples. */
+import { dirname } from "node:path/posix";
+import type { Fabric } from "@trunkline/fabric";
+import { bridgeOfNic, bridgesForward, migrationNetwork, selinuxChecks, unknown } from "@trunkline/migration";
+import type { PlacedVm, UsedNetwork } from "@trunkline/migration";
+import { listText } from "@trunkline/model";
+import type { CheckResult, HostName } from "@trunkline/model";
+import { nameOf } from "../facts/disks/disk-identity.ts";
+import { readSelinuxDenials } from "../facts/host/selinux.ts";
+import { readBridgePaths } from "../facts/network/bridge-paths.ts";
+import { testMigrationPath } from "../facts/network/migration-path.ts";
+import type { OtherMigration } from "../facts/network/migration-ports.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import type { NetworkingReading } from "../network/host-bridges.ts";
+import type { FabricReading } from "../network/read-fabric.ts";
+import { untested } from "./network-end.ts";
+import type { TestOutcome } from "./network-end.ts";
+
+const limits = {
+  /** Hosts that try to reach a host before its migration network counts as missing. */
+  sources: 3,
+  /** Migrations that may start during the test. A connection to one of their ports would end them. */
+  startingMigrations: 2,
+} as const;
+
+export interface TestedCluster {
+  readonly world: InformedWorld;
+  readonly fabric: Fabric;
+  readonly reading: FabricReading;
+  readonly networkings: ReadonlyMap<HostName, NetworkingReading>;
+  readonly networks: readonly UsedNetwork[];
+  readonly vms: readonly PlacedVm[];
+  readonly migrations: () => readonly OtherMigration[];
+}
+
+/** The hosts test each other in a ring. After a failure, the next one tries, because the fault may be the source's. */
+export async function testMigrationNetwork(
+  { world, fabric, networkings, migrations }: TestedCluster,
+  target: HostName,
+  signal: AbortSignal,
+): Promise<TestOutcome> {
+  const hosts = [...networkings.keys()];
+  const at = hosts.indexOf(target);
+  const sources = [...hosts.slice(at + 1), ...hosts.slice(0, at)].filter((host) => world.packets(host) !== undefined);
+  let outcome = untested("no other host with a shell answers");
+  for (const source of sources.slice(0, limits.sources)) {
+    const alongside = [...migrations(), ...Array.from({ length: limits.startingMigrations }, () => ({ target }))];
+    const path = await testMigrationPath(world, [source, target], alongside, signal);
+    const checks = migrationNetwork({ source, target, fabric, migrationNetwork: path, targetHost: { known: true } });
+    const { severity, message = "", fix } = checks.find((check) => check.severity === "block") ?? checks.at(-1) ?? {};
+    // A host that answers ping but closes the ports is at fault itself.
+    if (severity === "block")
+      outcome =
+        outcome.isCertain === true
+          ? outcome
+          : { state: "missing", message, fix, isCertain: path.reaches.known && path.reaches.value };
+    else if (severity !== "unknown" && path.targetAddress !== undefined) return { state: "ok", message };
+    else if (outcome.state !== "missing") outcome = { state: "unknown", message, fix };
+  }
+  return outcome;
+}
+
+/** Returns only the results that did not pass. */
+export async function checkHost(
+  cluster: TestedCluster,
+  host: HostName,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const { world, vms } = cluster;
+  const images = vms.flatMap(({ vm }) =>
+    vm.disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]),
+  );
+  const onePerFolder = [...new Map(images.map((image) => [dirname(nameOf(image)), image])).values()];
+  return [
+    ...(await checkBridges(cluster, host, signal)),
+    ...selinuxChecks(host, await readSelinuxDenials(world, host, onePerFolder, signal)),
+    ...(await checkPrograms(world, host, signal)),
+  ].filter(({ severity }) => severity !== "pass");
+}
+
+async function checkBridges(
+  { world, reading, networkings, networks }: TestedCluster,
+  target: HostName,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const results = new Map<string, readonly CheckResult[]>();
+  for (const { nic, users } of networks) {
+    // The rules of a VM's network filter would hide those of the host.
+    const plain = users.filter(
+      ({ vm }) => vm.needs?.references?.some(({ kind }) => kind === "network-filter") !== true,
+    );
+    const user = plain.find(({ host }) => host !== target && networkings.has(host)) ?? users[0];
+    if (user === undefined) continue;
+    const source = plain.includes(user) && networkings.has(user.host) ? user.host : target;
+    const [sourceNetworking, targetNetworking] = [networkings.get(source), networkings.get(target)];
+    if (sourceNetworking === undefined || targetNetworking === undefined) continue;
+    const key = `${bridgeOfNic(nic, targetNetworking)?.name} ${source === target}`;
+    if (results.has(key)) continue;
+    const question = { vm: { ...user.vm, nics: [nic] }, source, target, sourceNetworking, targetNetworking };
+    const bridgePaths = await readBridgePaths(world, { ...question, reading }, signal);
+    results.set(key, bridgesForward({ ...question, bridgePaths, driver: "client", equipment: unknown("not needed") }));
+  }
+  return [
+    ...new Map(
+      [...results.values()].flat().map((check) => [`${check.rule} ${check.subject} ${check.severity}`, check]),
+    ).values(),
+  ];
+}
+
+async function checkPrograms(
+  world: InformedWorld,
+  host: HostName,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const found = await world.diagnostics(host)?.missingPrograms(signal);
+  const about = { rule: "host-programs", subject: host } as const;
+  if (found?.known === false)
+    return [{ ...about, severity: "unknown", message: `the programs of ${host} are unknown: ${found.why}` }];
+  if (found === undefined || found.value.names.length === 0) return [];
+  const { names, installCommand = "install them" } = found.value;
+  const message = `${host} lacks ${listText(names)}, so some checks of networks or disks stay unknown`;
+  return [{ ...about, severity: "warn", message, fix: `on ${host}: ${installCommand}` }];
+}

@@ -1,0 +1,90 @@
+/** Finds where a host sends and receives the test frames of a network. Pure. */
+import { bridgeOfNic, networkOfNic } from "@trunkline/migration";
+import type { NetworkTest, UsedNetwork } from "@trunkline/migration";
+import { commandLine } from "@trunkline/model";
+import type { HostName } from "@trunkline/model";
+import type { TestFrame } from "@trunkline/ports";
+import { isBond } from "../discovery/link-stack.ts";
+import { forwardingUplinks, linkOf, placeOf, portsOf, uplinksFor } from "../facts/network/vlan-proof-place.ts";
+import type { UplinkVlan } from "../facts/network/vlan-proof-place.ts";
+import { macOf } from "../facts/network/vlan-proof-return.ts";
+import type { NetworkingReading } from "../network/host-bridges.ts";
+
+export type TestOutcome = Omit<NetworkTest, "testedAt">;
+
+/** A card and the tags with which the network's frames must arrive there. */
+export interface Inlet extends Pick<TestFrame, "device" | "tags"> {
+  readonly isStandby: boolean;
+}
+
+export interface NetworkEnd {
+  readonly host: HostName;
+  readonly uplinks: readonly UplinkVlan[];
+  readonly frame: TestFrame;
+  readonly inlets: readonly Inlet[];
+  readonly isTagged: boolean;
+}
+
+/** Returns an outcome if the host's own configuration leaves nothing to test. */
+export function networkEnd(
+  { nic, users }: UsedNetwork,
+  host: HostName,
+  networking: NetworkingReading,
+): NetworkEnd | TestOutcome {
+  const { links, networks, unread } = networking;
+  const vm = users.find((user) => user.host !== host)?.vm.name;
+  const fix = vm && `a dry run prints the commands: ${commandLine`trunkline migrate ${vm} --to ${host} --dry-run`}`;
+  const missing = (message: string): TestOutcome => ({ state: "missing", message, fix });
+  if (!links.known) return untested(links.why);
+  if (nic.network !== undefined && networkOfNic(nic, networking)?.isActive !== true)
+    return networks.known ? missing(`${host} has no active libvirt network ${nic.network}`) : untested(networks.why);
+  const place = placeOf(nic, host, networking);
+  if (place === undefined) {
+    const bridge = bridgeOfNic(nic, networking);
+    if (bridge !== undefined) return missing(`${bridge.name} on ${host} has no uplink`);
+    const name = networkOfNic(nic, networking)?.bridge ?? nic.bridge ?? nic.device ?? "";
+    const why = linkOf(networking, name) === undefined && nic.isOpenVSwitch !== true ? undefined : unread.openvswitch;
+    return why === undefined ? missing(`${host} has no ${name}`) : untested(why);
+  }
+  if (!place.known) return untested(place.why);
+  const { name, whyUnread, uplinks: all } = place.value;
+  if (whyUnread !== undefined) return untested(whyUnread);
+  if (linkOf(networking, name)?.hasServiceTags === true) return untested(`${name} uses service tags`);
+  if (forwardingUplinks(place.value).length === 0) return missing(`no uplink of ${name} on ${host} carries it`);
+  const uplinks = uplinksFor({ host, nic, networking, place: place.value }, 0);
+  const [first] = uplinks;
+  if (first === undefined)
+    return {
+      state: "missing",
+      message: `${portsOf(all).join(", ")} on ${host} has no link`,
+      fix: "check the cable and the switch port",
+    };
+  const { port: device, sends = 0 } = first;
+  // The switch knows the port's own address already. With several uplinks, it may know it at another one.
+  const own = portsOf(all).length === 1 ? linkOf(networking, device)?.mac : undefined;
+  return {
+    host,
+    uplinks,
+    frame: { device, mac: own ?? macOf(host, { device, tags: [] }), tags: sends === 0 ? [] : [sends] },
+    inlets: uplinks.flatMap((uplink) => inletsOf(uplink, networking)),
+    isTagged: uplinks.every((one) => one.outerVlan !== undefined || (one.sends !== 0 && !one.accepts.includes(0))),
+  };
+}
+
+export const untested = (why: string): TestOutcome => ({ state: "unknown", message: `not tested: ${why}` });
+
+/** Listens below VLAN devices and bonds, so that one capture for each card serves all networks. */
+function inletsOf({ port, accepts }: UplinkVlan, networking: NetworkingReading): readonly Inlet[] {
+  const link = linkOf(networking, port);
+  const lower = link?.vlan === undefined ? undefined : linkOf(networking, link.lower);
+  const trunk = lower ?? link;
+  const members =
+    trunk !== undefined && isBond(trunk) && networking.links.known
+      ? networking.links.value.filter(({ master, isUp }) => master === trunk.name && isUp)
+      : [];
+  const cards = members.length > 0 ? members : [{ name: trunk?.name ?? port, isStandby: false }];
+  const outer = lower === undefined ? 0 : (link?.vlan ?? 0);
+  return cards.flatMap(({ name, isStandby = false }) =>
+    accepts.map((tag) => ({ device: name, tags: [outer, tag].filter((one) => one !== 0), isStandby })),
+  );
+}

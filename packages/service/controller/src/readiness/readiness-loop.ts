@@ -1,0 +1,124 @@
+/** Tests all hosts when a host or a network is new, after a boot or a wake-up, at an interval, and on request. */
+import { networksOfNic } from "@trunkline/migration";
+import type { PlacedVm } from "@trunkline/migration";
+import { holdsMemory, messageOf } from "@trunkline/model";
+import type { HostName, Snapshot } from "@trunkline/model";
+import { repeat } from "@trunkline/ports";
+import type { ServiceLog, Store } from "@trunkline/ports";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
+import { SharedWork } from "../concurrency/shared-work.ts";
+import { Signal } from "../concurrency/signal.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { controllerLimits } from "../limits.ts";
+import type { NetworkSettings } from "../network/measurements.ts";
+import type { VmDescriptions } from "../network/vm-descriptions.ts";
+import { testHosts } from "./test-hosts.ts";
+import type { HostsToTest } from "./test-hosts.ts";
+
+const limits = {
+  /** Interval at which the loop looks for a reason to test. */
+  pollMs: 10_000,
+  /** A changed result is tested again after this time, because a switch port may still be starting. */
+  afterChangeMs: 30_000,
+  testMs: 240_000,
+} as const;
+
+export interface ReadinessLoopOptions extends Pick<HostsToTest, "migrations"> {
+  readonly world: InformedWorld;
+  readonly store: Pick<Store, "definitions">;
+  readonly log: ServiceLog;
+  readonly snapshot: () => Snapshot;
+  /** Makes the snapshot current. */
+  readonly observe: (signal: AbortSignal) => Promise<void>;
+  readonly descriptions: VmDescriptions;
+  readonly settings: NetworkSettings;
+}
+
+export class ReadinessLoop {
+  readonly tested = new Signal<void>();
+  readonly #options: ReadinessLoopOptions;
+  readonly #work = new SharedWork<void>();
+  #last = { atMs: -Infinity, subjects: new Set<string>(), hasChanged: false };
+
+  constructor(options: ReadinessLoopOptions) {
+    this.#options = options;
+  }
+
+  async watch(signal: AbortSignal): Promise<void> {
+    const { world, log } = this.#options;
+    const poll = async (own: AbortSignal): Promise<void> => {
+      if (await this.#isDue(own)) await this.test(own);
+    };
+    const onError = (error: unknown): void => log.warn(`could not test the networks of the hosts: ${messageOf(error)}`);
+    await repeat(async () => await withOwnSignal(signal, poll), {
+      clock: world.clock,
+      signal,
+      pauseMs: limits.pollMs,
+      onError,
+    });
+  }
+
+  /** The host may have booted with another configuration. */
+  hostCameBack(host: HostName): void {
+    this.#last.subjects.delete(host);
+  }
+
+  async test(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options.world;
+    await this.#work.ask(
+      "all",
+      async (wanted) => await this.#test(AbortSignal.any([wanted, clock.deadline(limits.testMs)])),
+      signal,
+    );
+  }
+
+  async #test(signal: AbortSignal): Promise<void> {
+    const { world, migrations, observe } = this.#options;
+    await observe(signal);
+    const [hosts, vms] = [this.#hosts(), await this.#vms(signal)];
+    const version = world.knowledge.readinessVersion;
+    // A test that fails is repeated as soon as one with a changed result.
+    this.#last = { atMs: world.clock.nowMs(), subjects: new Set(this.#subjects(vms)), hasChanged: true };
+    await testHosts(world, { hosts, vms, migrations }, signal);
+    this.#last.hasChanged = version !== world.knowledge.readinessVersion;
+    this.tested.emit();
+  }
+
+  async #isDue(signal: AbortSignal): Promise<boolean> {
+    const {
+      world,
+      settings: { testIntervalMs = 0 },
+    } = this.#options;
+    if (world.inventory.hosts.length > controllerLimits.watchedHosts) return false;
+    const { atMs, subjects, hasChanged } = this.#last;
+    const ageMs = world.clock.nowMs() - atMs;
+    if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;
+    return this.#subjects(await this.#vms(signal)).some((subject) => !subjects.has(subject));
+  }
+
+  /** Returns the hosts, the networks, and the gaps that the checks of migrations have found. */
+  #subjects(vms: readonly PlacedVm[]): readonly string[] {
+    const { bridges, packetTests } = this.#options.world.knowledge;
+    const networks = vms.flatMap(({ vm, host }) => vm.nics.flatMap((nic) => networksOfNic(nic, bridges.get(host))));
+    return [
+      ...this.#hosts(),
+      ...networks.map(({ id }) => id),
+      `gaps ${[...packetTests.gaps.keys()].toSorted().join()}`,
+    ];
+  }
+
+  #hosts(): readonly HostName[] {
+    return this.#options.snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : []));
+  }
+
+  /** Includes the VMs of failed hosts, which need another host most. */
+  async #vms(signal: AbortSignal): Promise<readonly PlacedVm[]> {
+    const { snapshot, descriptions, store } = this.#options;
+    const vms = [...(await descriptions.read(snapshot(), signal, "none")).placed];
+    for (const { id, host } of snapshot().vms.filter((vm) => vm.isLastSeen && holdsMemory(vm))) {
+      const vm = (await store.definitions.find(id))?.description;
+      if (vm !== undefined) vms.push({ vm, host });
+    }
+    return vms;
+  }
+}
