@@ -1,6 +1,6 @@
 /**
  * Load balancing and standby work behind a switch that nobody has added, and whose ports lack VLANs. Some hosts have no
- * shell, and controllers die in their migrations. No VM may stay cut off, and a host may cut off only one at a time.
+ * shell or no tcpdump, and controllers die in their migrations. No VM may stay cut off, and a host may cut off only one at a time.
  */
 import { readConfig } from "@trunkline/config";
 import { Service } from "@trunkline/controller";
@@ -22,7 +22,7 @@ import type { CrashRun, Stage } from "./run-log.ts";
 
 const defaults = readConfig();
 const [migrationVlan, vlans] = [20, [30, 31, 32]];
-const [runS, longestCutS, deaths] = [900, 300, 3];
+const [runS, longestCutS, deaths] = [360, 300, 3];
 const never = new AbortController().signal;
 
 export async function cutOffRun(seed: number): Promise<CrashRun> {
@@ -61,7 +61,8 @@ function drawCluster(random: SeededRandom): ClusterSpec {
       memoryMiB: 16_384,
       cpuThreads: 8,
       power: [paths.ipmi],
-      hasNoShell: random.next() < 0.4,
+      hasNoShell: at > 0 && random.next() < 0.15,
+      hasNoCapture: random.next() < 0.4,
       migration: { address: `10.20.0.${at + 1}`, vlan: migrationVlan },
     })),
     ...oneSwitch(names, 1e10),

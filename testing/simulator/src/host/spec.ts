@@ -62,6 +62,8 @@ export interface HostSpec {
   /** The host can run the transport `relay`. Default: no. */
   readonly hasPython?: boolean;
   readonly hasNoShell?: boolean;
+  /** The host cannot take part in the test of networks, as without tcpdump. */
+  readonly hasNoCapture?: boolean;
   readonly isUnlisted?: boolean;
 }
 

@@ -81,11 +81,11 @@ export const networkTables = {
     "network-trial": [
       warn(
         "load balancing or standby has no proof of the target's network. The VM migrates alone, and moves back if it is cut off",
-        "a shell on both hosts, or `switch add`",
+        "tcpdump and sudo on both hosts, or `switch add`",
       ),
       block(
         "the same, but the VM has several NICs or hardly any traffic, or the last trial within a week cut a VM off",
-        "a shell on both hosts, or `switch add`",
+        "tcpdump and sudo on both hosts, or `switch add`",
       ),
     ],
     "vlan-heard": [

@@ -90,6 +90,7 @@ async function exchangeFrames(
 ): Promise<Known<readonly LabelledFrame[]>> {
   const host = await line.ask(signal, known);
   if (!host.known) return host;
+  if (host.value.spec.hasNoCapture === true) return unknown("tcpdump is missing");
   const {
     name,
     shared: { network },
