@@ -40,6 +40,13 @@ export const hostTables = {
         "enable the driver, check `security_driver` in `qemu.conf`, restart libvirt",
       ),
     ],
+    "host-programs": [
+      warn(
+        "only in `doctor` and `fabric check`: a host lacks a program that the checks run",
+        "the printed command installs it",
+      ),
+      unknown("the programs could not be listed", "`trunkline doctor`"),
+    ],
     selinux: [
       block(
         "SELinux is enforcing on the target, and the boolean for the file system of a disk, backing image or medium is off: `virt_use_nfs`, `virt_use_samba` or `virt_use_fusefs`",
