@@ -20,6 +20,9 @@ function verdictOf(findings: readonly Finding[]): string {
     return unchecked.includes(controllerLogin)
       ? `these checks fail for your user: ${lacking.join(", ")}; repeat them as the controller's user`
       : `migrations will not work until this is fixed: ${lacking.join(", ")}`;
+  const gaps = findings.filter(({ area, state }) => area === "hosts" && state === "missing").map(({ name }) => name);
+  if (gaps.length > 0)
+    return `some VMs or features will not work until this is fixed: ${[...new Set(gaps)].join(", ")}`;
   return unchecked.length === 0
     ? "all requirements for migrations are met"
     : `no requirement for migrations is known to be missing; not checked: ${unchecked.join(", ")}`;

@@ -19,7 +19,7 @@ export function readinessQuestions(world: World, observed: readonly HostFacts[])
 }
 
 function findingsOf(host: string, { networks, checks, labels }: LabelledReadiness): readonly Finding[] {
-  const about = (name: string) => ({ area: "hosts", name: `${host} ${name}`, isNeeded: true }) as const;
+  const about = (name: string) => ({ area: "hosts", name: `${host} ${name}`, isNeeded: name === "ports" }) as const;
   const tests = Object.entries(networks).map(([id, test]) => ({ ...test, label: labels.get(id), id }));
   const alike = grouped(tests, ({ id, state, message, fix }) =>
     JSON.stringify([id === migrationNetworkId, state, message, fix]),

@@ -38,6 +38,7 @@ describe.runIf(process.getuid?.() === 0)("the test of networks", () => {
 
   test("tells 100 VLANs and stacked tags apart", async () => {
     const { world } = new BridgedHosts();
+    on("h2", "ip link set lo up");
     const sent = [[], [7, 8], ...Array.from({ length: 100 }, (_, at) => [at + 2])].map((tags, at) => ({
       device: "eth0",
       tags,
