@@ -280,6 +280,8 @@ export interface ObservedBridge extends NamedNetwork {
   readonly defaultVlan?: number;
   /** The libvirt networks that lead to the bridge. */
   readonly labels?: readonly string[];
+  /** NICs of another host that are connected to this bridge when they arrive: their network and tag there, and their VLAN here. */
+  readonly arrivals?: readonly { readonly network: string; readonly tag?: number; readonly vlan?: number }[];
 }
 
 export interface TrafficClass {

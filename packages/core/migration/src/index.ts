@@ -11,6 +11,17 @@ export { heldBlocks, isConclusive, rulesInDoubt } from "./checks/held-blocks.ts"
 export type { EarlierChecks } from "./checks/held-blocks.ts";
 export * from "./checks/known.ts";
 export { withConnectedNics } from "./checks/network/nic-attachment.ts";
+export { networkChoicesOf } from "./checks/network/network-mapping.ts";
+export { tagsOnCables } from "./checks/network/nic-bridge.ts";
+export {
+  networksOffered,
+  whyNotConnectable,
+  whyNotOffered,
+  withArrivingNics,
+  withNamesOf,
+} from "./renames/network-renames.ts";
+export { isPoolOfFiles, placeOfDisk, planRenames } from "./renames/plan-renames.ts";
+export type { PlannedRenames, RequestedNames } from "./renames/plan-renames.ts";
 export { bridgeOfNic, networkOfNic, pathMtuOf, standardMtu, withVlans } from "./checks/network/nic-facts.ts";
 export type * from "./checks/network/nic-facts.ts";
 export type * from "./firewall/rules.ts";

@@ -23,6 +23,7 @@ import type {
   HostName,
   DomainState,
   PowerReason,
+  Renames,
   TransferFigures,
   TransferPlan,
   Version,
@@ -86,7 +87,7 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   autostartedVms?(signal: AbortSignal): Promise<ReadonlySet<VmId>>;
 
   /** Adds a definition in the format of `storedDefinition`, or replaces the VM's definition. */
-  define(xml: string, signal: AbortSignal): Promise<void>;
+  define(xml: string, signal: AbortSignal, renames?: Renames): Promise<void>;
   /**
    * Removes the definition of a stopped VM, but keeps its other files on the host. Does nothing if there is no
    * definition.
@@ -337,6 +338,8 @@ export interface TransferOptions
   readonly memoryMiB?: number;
   /** URI of the target's libvirt as seen from the source. Only for peer-to-peer migration. */
   readonly targetPeerUri?: string;
+  /** Changes of the running and the stored definition. The target never has a definition without them. */
+  readonly renames?: Renames | undefined;
   /** Encryption of the stream. Default: unencrypted. */
   readonly tls?: StreamEncryption;
   /** Disks that are copied before memory. All other disks are on shared storage. */

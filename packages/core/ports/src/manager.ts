@@ -63,6 +63,8 @@ export interface ManagedMove {
   readonly partners?: readonly string[];
   /** Local disks may be copied. Default: they block the move. */
   readonly copiesDisks?: boolean;
+  /** The storage of the target that gets the local disks. Default: the storages with the same names. */
+  readonly targetStorage?: string | undefined;
 }
 
 export interface ManagerMigrations {

@@ -1,6 +1,6 @@
 /** All ports of a controller. They can lead to libvirt, a lab or a simulator. */
 import type { Fabric, Observation } from "@trunkline/fabric";
-import type { HostName, Inventory, InventoryHost, MoveId, VmDescription, VmId } from "@trunkline/model";
+import type { HostName, Inventory, InventoryHost, MoveId, Renames, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
 import type { DeviceSetup } from "./device-setup.ts";
 import type { EvpnSwitch } from "./evpn-switch.ts";
@@ -81,14 +81,14 @@ export interface World extends HostPorts, ManagedView {
   moveDefinition(
     source: HostName,
     target: HostName,
-    vm: { readonly id: VmId; readonly name: string },
+    vm: { readonly id: VmId; readonly name: string; readonly renames?: Renames | undefined },
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Copies an image that no VM uses into the empty image at the same path of another host.
+   * Copies an image that no VM uses into an empty image of another host, by default at the same path.
    * @throws host.unreachable; host.failed, also if the image changes meanwhile or has a backing image.
    */
-  copyImage?(source: HostName, target: HostName, path: string, signal: AbortSignal): Promise<void>;
+  copyImage?(source: HostName, target: HostName, path: string, signal: AbortSignal, targetPath?: string): Promise<void>;
   openHandover(source: HostName, target: HostName, vm: VmDescription, move: MoveId): FrameHandover | string;
   /**
    * Removes the forwarding rules of a crashed controller. Never rejects, because an unreachable switch must not

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { hostSchema } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
-import { ipAddress, newHostName, plainText } from "./names.ts";
+import { ipAddress, networkName, newHostName, plainText, storagePlace } from "./names.ts";
 
 export const quarantineBody = z.strictObject({
   reason: plainText(limits.reasonChars).nullable().describe("Reason for the quarantine. null: ends the quarantine."),
@@ -57,3 +57,19 @@ export const newHostSchema = z.strictObject({
 });
 
 export const migrationAddressBody = z.strictObject({ address: text.describe("An IP address that the host has.") });
+
+const nameChanges = (name: z.ZodString) =>
+  z
+    .array(
+      z.strictObject({
+        common: name.describe("The name on the other hosts."),
+        own: name.nullable().describe("The name on this host. null: forgets it."),
+      }),
+    )
+    .max(limits.renames)
+    .default([]);
+
+export const hostNamesBody = z.strictObject({
+  networks: nameChanges(networkName).describe("Bridges, libvirt networks or `NETWORK/PORTGROUP`."),
+  storage: nameChanges(storagePlace).describe("Folders. The name of a storage pool stands for its folder."),
+});

@@ -14,7 +14,7 @@ export type { ProgressMessage } from "./events.ts";
 export type { DiskMove } from "./disk-moves.ts";
 export { missingFields } from "./missing-fields.ts";
 export type { Move } from "./moves.ts";
-export { ipAddress } from "./names.ts";
+export { ipAddress, networkName } from "./names.ts";
 export { errorStatusesOf, errorsOf } from "./operation.ts";
 export type { Operation } from "./operation.ts";
 export { operationIds, operations } from "./operations/table.ts";

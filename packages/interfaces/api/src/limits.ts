@@ -61,6 +61,8 @@ export const limits = {
   deadlineMsMax: 604_800_000,
   /** Accepted checks of one migration. The limit is higher than the number of all checks. */
   acceptedRules: 100,
+  /** Networks or storage places that one request renames. */
+  renames: 64,
   /** TCP connections of one migration. libvirt has no limit, and QEMU uses two threads per connection. */
   connectionsMax: 32,
   downtimeMsMax: 600_000,

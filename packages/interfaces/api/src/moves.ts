@@ -12,7 +12,7 @@ import {
 } from "@trunkline/model/records";
 import type { RecordOf } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
-import { hostRef, plainText } from "./names.ts";
+import { hostRef, networkName, plainText, storagePlace } from "./names.ts";
 import { pageOf, pageQuery, yesOrNo } from "./paging.ts";
 
 const { shape: option } = moveOptionsSchema;
@@ -46,6 +46,20 @@ export const moveOptionFields = {
     .max(limits.acceptedRules)
     .optional()
     .describe(option.accept.description ?? ""),
+  networks: z
+    .array(z.strictObject({ from: networkName, to: networkName }))
+    .min(1)
+    .max(limits.renames)
+    .refine((all) => new Set(all.map(({ from }) => from)).size === all.length, "a network is named twice")
+    .optional()
+    .describe(option.networks.description ?? ""),
+  storage: z
+    .array(z.strictObject({ disk: plainText(limits.nameChars).optional(), to: storagePlace }))
+    .min(1)
+    .max(limits.renames)
+    .refine((all) => new Set(all.map(({ disk }) => disk)).size === all.length, "a disk has two places")
+    .optional()
+    .describe(option.storage.description ?? ""),
   priority: priority.default(0),
 };
 

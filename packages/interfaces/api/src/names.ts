@@ -37,3 +37,10 @@ export const batchRef = branded<BatchId>(plainText(limits.idChars));
 export const vmRef = branded<VmId>(plainText(limits.nameChars)).describe("UUID or unique name.");
 
 export { moveIdText, timestamp, vmIdText } from "@trunkline/model/records";
+
+export const networkName = plainText(limits.nameChars).regex(
+  /^[^/]+(?:\/.+)?$/,
+  "expected a bridge, a libvirt network or NETWORK/PORTGROUP",
+);
+/** The name of a storage pool, or a folder. */
+export const storagePlace = plainText(limits.uriChars);

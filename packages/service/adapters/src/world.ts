@@ -171,8 +171,13 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     moveDefinition: async (source, target, vm, signal) => {
       await betweenHosts(source, target, signal, async (from, to) => await moveDefinition(from, to, vm, signal));
     },
-    copyImage: async (source, target, path, signal) => {
-      await betweenHosts(source, target, signal, async (from, to) => await copyImage(from, to, path, signal));
+    copyImage: async (source, target, path, signal, targetPath) => {
+      await betweenHosts(
+        source,
+        target,
+        signal,
+        async (from, to) => await copyImage(from, to, path, signal, targetPath),
+      );
     },
     openHandover: (source, target, vm, move) => openFrameHandover(find(source), find(target), vm, move),
     clearHandover: async (source, target, move) => {
@@ -218,7 +223,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
 }
 
 const hasSameConnections = (one: InventoryHost, other: InventoryHost): boolean =>
-  isDeepStrictEqual({ ...one, power: [], migration: {} }, { ...other, power: [], migration: {} });
+  isDeepStrictEqual({ ...one, power: [], migration: {}, names: {} }, { ...other, power: [], migration: {}, names: {} });
 
 function unknownHost(name: HostName, inventory: Inventory): TrunklineError {
   const names = inventory.hosts.map((host) => host.name);

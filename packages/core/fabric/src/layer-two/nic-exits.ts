@@ -42,12 +42,13 @@ export interface NicExits {
 export function nicExits(
   index: FabricIndex,
   host: string,
-  nic: NicPlace,
+  place: NicPlace,
   vlan: number | undefined,
 ): NicExits | undefined {
   const device = index.device(host);
   if (device?.kind !== "host" || device.vtep !== undefined) return undefined;
   if (bridgeTable(index).bridgeOf(host)?.isForwarding === true) return undefined;
+  const nic = afterArrival(device, place);
   const bridge = bridgeFor(device, nic);
   if (bridge === undefined && nic.attachment !== undefined && device.bridges !== undefined) return undefined;
   const network = bridge ?? networkFor(device, nic, vlan);
@@ -80,6 +81,15 @@ export function nicExits(
     })),
     down: uplinks.filter((uplink) => !isUp(uplink)).map(({ port }) => port),
   };
+}
+
+function afterArrival({ bridges = [] }: Device, nic: NicPlace): NicPlace {
+  const own = nic.network ?? nic.attachment?.bridge;
+  for (const { name, arrivals } of bridges) {
+    const found = arrivals?.find(({ network, tag }) => network === own && tag === nic.attachment?.vlan);
+    if (found !== undefined) return { guestTag: nic.guestTag, attachment: { bridge: name, vlan: found.vlan } };
+  }
+  return nic;
 }
 
 /** libvirt looks a network up again on each host, where it may lead to another bridge. */

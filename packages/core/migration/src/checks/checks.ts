@@ -31,6 +31,7 @@ import { disksReachable } from "./storage/storage.ts";
 import { variablesNotOverwritten } from "./storage/uefi-variables.ts";
 import { knownProblems } from "./version-checks.ts";
 import { comparedWithPackets, vlansReachTarget } from "./network/vlan-verdict.ts";
+import { mappedNetworksMatch } from "./network/network-mapping.ts";
 
 /**
  * `stopped-move`: a VM that is off is kept on the target. `start`: its definition moves, and it starts there. `restart`:
@@ -108,7 +109,9 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...equipmentOnTarget(facts),
   ...clockKept(facts),
   ...sharedFoldersOnTarget(facts),
+  ...(facts.renameChecks ?? []),
   ...nicsAttachable(facts),
+  ...mappedNetworksMatch(facts),
   ...vlansReachTarget({ ...facts, vm: withConnectedNics(withTargetVlans(facts)) }),
   ...guestTrafficPasses(facts),
   ...bridgesForward(facts),

@@ -4,20 +4,24 @@
  */
 import type { Fabric } from "@trunkline/fabric";
 import type {
+  CheckResult,
   DomainState,
   HostEquipment,
   HostFacts,
+  HostNames,
   HostPath,
   ImageContents,
   MoveDriver,
+  MoveOptions,
   NetworkFilter,
+  Renames,
   Version,
   VmDescription,
   VmSnapshot,
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
 import type { ClosedPorts } from "./network/network-tools.ts";
-import type { BridgePath, GuestTraffic, HostNetworking, VlanProof } from "./network/nic-facts.ts";
+import type { BridgePath, GuestTraffic, HostNetworking, NetworkMatch, VlanProof } from "./network/nic-facts.ts";
 import type { SelinuxDenial } from "./storage/selinux.ts";
 import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage/storage-facts.ts";
 
@@ -26,6 +30,13 @@ export interface MoveFacts {
   readonly source: string;
   readonly target: string;
   readonly driver: MoveDriver;
+  /** What has another name on the target. `vm` has the names of the source. Absent: nothing. */
+  readonly renames?: Renames | undefined;
+  /** Why parts of the VM cannot get the names that they need. */
+  readonly renameChecks?: readonly CheckResult[];
+  readonly requestedNetworks?: MoveOptions["networks"];
+  readonly sourceNames?: HostNames;
+  readonly networkMatches?: readonly NetworkMatch[];
   /** Set if Trunkline itself runs in this VM. `hasPeerUri`: the source can reach the target's libvirt. */
   readonly controllerVm?: { readonly hasPeerUri: boolean };
   readonly manageVmsOf?: readonly string[];

@@ -13,6 +13,8 @@ export interface ManagedDiskFacts {
   readonly source: ManagedHost;
   readonly target: ManagedHost;
   readonly isCopyRequested: boolean;
+  /** Gets all local disks. Default: the storages with the same names. */
+  readonly targetStorage?: string | undefined;
   /** Other disks that are on their way to the target. */
   readonly arriving: readonly ManagedCopy[];
 }
@@ -26,6 +28,7 @@ export function checkManagedDisks(facts: ManagedDiskFacts): {
   const { name, disks = [], replicas = [] } = vm;
   const storages = [...new Set(disks.map(({ storage }) => storage))].map((storage) => storageCheck(facts, storage));
   const local = disks.filter(({ storage }) => storageOf(source, storage)?.isShared === false);
+  if (facts.targetStorage !== undefined) return checkOtherStorage(facts, local, facts.targetStorage);
   const replica = replicas.find(({ host }) => host === target.name);
   if (!isCopyRequested && replica === undefined) {
     if (local.length === 0) return { checks: storages };
@@ -38,6 +41,37 @@ export function checkManagedDisks(facts: ManagedDiskFacts): {
   return {
     checks: [...storages, ...rooms, ...refusals(vm, local, replica !== undefined)],
     copies: local.map((disk) => ({ storage: disk.storage, bytes: whole.includes(disk) ? (disk.bytes ?? 0) : 0 })),
+  };
+}
+
+function checkOtherStorage(
+  facts: ManagedDiskFacts,
+  local: readonly ManagedDisk[],
+  storage: string,
+): ReturnType<typeof checkManagedDisks> {
+  const { vm, target } = facts;
+  const block = (message: string, fix: string) => ({
+    checks: [{ rule: "disk-place", severity: "block", subject: vm.name, message, fix } as const],
+  });
+  const byHand = "leave out --storage, and move the disks with Proxmox VE";
+  if (vm.isHaManaged) return block(`the HA manager migrates ${vm.name}, and takes no target storage`, byHand);
+  if (vm.replicas !== undefined)
+    return block(`the replication of ${vm.name} needs the same storage on all nodes`, byHand);
+  if (storageOf(target, storage)?.isAvailable !== true)
+    return block(
+      `${target.name} has no available storage ${storage}`,
+      `on ${target.name}, list the storages with: pvesm status`,
+    );
+  const shared = (vm.disks ?? []).filter((disk) => !local.includes(disk));
+  const message = `Proxmox VE copies only local disks to ${storage}, but not ${namesOf(shared)}`;
+  return {
+    checks: [
+      ...[...new Set(shared.map((disk) => disk.storage))].map((name) => storageCheck(facts, name)),
+      ...(shared.length === 0 ? [] : [{ rule: "disk-place", severity: "warn", subject: vm.name, message } as const]),
+      ...(local.length === 0 ? [] : [roomCheck(facts, storage, local)]),
+      ...refusals(vm, local, false),
+    ],
+    copies: local.map(({ bytes = 0 }) => ({ storage, bytes })),
   };
 }
 

@@ -17,6 +17,19 @@ export const networkTables = {
         "`virsh net-define`, `net-start`, `net-edit`",
       ),
     ],
+    "network-mapping": [
+      block(
+        "packets do not show that both networks of `--network OLD=NEW` are the same, or they disprove a name that a host remembers",
+        "choose the network that the dry run proposes",
+      ),
+      unknown("a name that a host remembers could not be tested"),
+    ],
+    "network-name": [
+      block(
+        "the VM has no network OLD, the target has no network NEW, or the NIC cannot be connected to NEW with its VLAN tags",
+        "correct `--network`, or the names of the host",
+      ),
+    ],
     "same-network": [
       block("the source's bridge has an uplink, and the target's Linux bridge has none", "connect the target's"),
       block(

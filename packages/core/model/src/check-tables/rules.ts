@@ -117,6 +117,8 @@ const rules = {
   "mtu-path": network,
   "network-applied": other,
   "network-filter": network,
+  "network-mapping": network,
+  "network-name": { ...network, block: "binding" },
   "network-present": network,
   "network-trial": network,
   "nic-device": { ...network, block: "held" },

@@ -123,6 +123,9 @@ export const storageTables = {
     ],
     "disk-place": [
       block(
+        "`migrate --storage` names a disk that is no writable file, or a place that is no active pool of files on the target; or two disks would get the same path",
+      ),
+      block(
         "the new place contains a file, a partition table, a file system or another VM's disk; the disk is already there; or the VM's next start would use another image than the running VM",
       ),
       block("a stopped VM has saved memory, or is also defined on another host. Both would still use the old image"),

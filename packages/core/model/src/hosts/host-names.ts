@@ -2,6 +2,11 @@
 import type { Inventory } from "../inventory.ts";
 import type { HostNames, NicSource } from "../records/renames.ts";
 
+/** `own` is null for a name that the host should forget. */
+export type NameChanges = Readonly<
+  Record<keyof HostNames, readonly { readonly common: string; readonly own: string | null }[]>
+>;
+
 export const namesOfHost = ({ hosts }: Pick<Inventory, "hosts">, host: string): HostNames =>
   hosts.find(({ name }) => name === host)?.names ?? {};
 

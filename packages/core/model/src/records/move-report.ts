@@ -4,6 +4,7 @@ import { cheaperTimeSchema, freeMemorySchema, predictionSchema } from "./predict
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { linkEffectSchema, plannedLinkSchema } from "./traffic.ts";
+import { networkChoiceSchema } from "./renames.ts";
 
 const linkTraffic = z.object({
   link: z.string().describe("Both ends in alphabetical order: `h1/up0--sw1/p-h1`."),
@@ -179,6 +180,10 @@ export const movePreviewSchema = record(
       .describe("`ready`: no check blocks the migration. `completed`: the VM runs on the target. Otherwise `refused`."),
     unknowns: unknownsField,
     freeMemory: freeMemorySchema.optional(),
+    networkChoices: z
+      .array(networkChoiceSchema)
+      .optional()
+      .describe("Values for the option `networks`. Only for hosts of libvirt."),
     cheaper: cheaperTimeSchema
       .optional()
       .describe("Time within a day at which the VM is usually quiet, if the migration would be much shorter then."),

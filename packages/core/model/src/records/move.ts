@@ -3,6 +3,7 @@ import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
 import { transportSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { renamesSchema } from "./renames.ts";
 
 const driver = z.enum(["client", "peer-to-peer"]);
 const recordedDriver = z.enum([...driver.options, "manager"]);
@@ -67,6 +68,18 @@ export const moveOptionsSchema = z.object({
     .describe(
       "Copies the disks that the target does not share. `incremental`: only the data above a backing file that the target has.",
     ),
+  networks: z
+    .array(z.object({ from: z.string(), to: z.string() }))
+    .optional()
+    .describe(
+      "Connects the NICs in `from` to `to` on the target. Each is a bridge, a libvirt network or `NETWORK/PORTGROUP`. Default: the names that the hosts remember.",
+    ),
+  storage: z
+    .array(z.object({ disk: z.string().optional(), to: z.string() }))
+    .optional()
+    .describe(
+      "Copies `disk`, or all writable disks, into the storage pool of the target with this name or folder. Implies `copyStorage`.",
+    ),
   handover: z
     .boolean()
     .describe("Forwards frames for the paused guest to the target, if both virtual switches support it."),
@@ -86,7 +99,8 @@ export interface MoveOptions extends RecordOf<typeof moveOptionsSchema> {}
 
 const diskCopy = z.object({
   target: z.string().describe("Name in the guest, such as vda."),
-  path: z.string().describe("Path on both hosts."),
+  path: z.string().describe("Path on the source."),
+  targetPath: z.string().optional().describe("Path on the target. Absent: the same."),
   capacityBytes: z.number().describe("Size in the guest."),
   allocatedBytes: z.number().describe("Part that is allocated on the source. Only this part is sent."),
   format: z.string().optional().describe("Image format, such as qcow2 or raw. Absent: unknown."),
@@ -237,6 +251,7 @@ export const moveRequestSchema = z.object({
   checkpoints: z.array(checkpoint).optional().describe("Only in records of version 0.1.0. Parents first."),
   mode: mode.optional().describe("Absent in records of versions that supported only pre-copy."),
   plan: transferPlan.optional(),
+  renames: renamesSchema.optional().describe("Networks and images that have other names on the target. Absent: none."),
   asked: askedSchema,
 });
 export interface MoveRequest extends RecordOf<typeof moveRequestSchema> {}

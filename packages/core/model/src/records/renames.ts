@@ -1,8 +1,9 @@
 import { z } from "zod";
+import { hostNameText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { diskBackingSchema } from "./vm-details.ts";
 
-export const hostNamesSchema = z.object({
+const hostNamesSchema = z.object({
   networks: z
     .record(z.string(), z.string())
     .optional()
@@ -14,6 +15,13 @@ export const hostNamesSchema = z.object({
 });
 /** The keys are the common names: those of all hosts that have no name of their own. */
 export interface HostNames extends RecordOf<typeof hostNamesSchema> {}
+
+export const rememberedNamesSchema = record("RememberedNames", {
+  host: hostNameText,
+  isDeclared: z.boolean().describe("The inventory file defines the host, so only that file can change its names."),
+  ...hostNamesSchema.shape,
+});
+export interface RememberedNames extends RecordOf<typeof rememberedNamesSchema> {}
 
 const nicSource = z.object({
   bridge: z.string().optional(),

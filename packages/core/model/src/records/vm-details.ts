@@ -35,7 +35,10 @@ const disk = z.object({
   target: z.string().describe("Name of the disk in the guest, such as vda."),
   device: z.string(),
   backing: diskBackingSchema,
-  backingChain: z.array(diskBackingSchema).optional().describe("Backing images, nearest first. Absent: none, or unknown."),
+  backingChain: z
+    .array(diskBackingSchema)
+    .optional()
+    .describe("Backing images, nearest first. Absent: none, or unknown."),
   format: z.string(),
   isReadOnly: z.boolean(),
   isShareable: z

@@ -65,5 +65,7 @@ export interface FolderProof {
 
 export interface FolderOnHost {
   readonly host: HostName;
+  /** The host's own name for the folder. Absent: that of the proof. */
+  readonly folder?: string | undefined;
   readonly observation: ImageObservation;
 }

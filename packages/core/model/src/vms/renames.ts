@@ -33,9 +33,9 @@ export const renamedImage = (image: DiskBacking, renames: Renames | undefined): 
 export const renameOfImage = (
   image: DiskBacking,
   renames: Renames | undefined,
-): Renames["images"][number] | undefined => renames?.images.find(({ from }) => isSameName(from, image));
+): Renames["images"][number] | undefined => renames?.images.find(({ from }) => isSameImageName(from, image));
 
-function isSameName(one: DiskBacking, other: DiskBacking): boolean {
+export function isSameImageName(one: DiskBacking, other: DiskBacking): boolean {
   if (one.kind === "volume" && other.kind === "volume") return one.pool === other.pool && one.volume === other.volume;
   return "path" in one && "path" in other && one.path === other.path;
 }

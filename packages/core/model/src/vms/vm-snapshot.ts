@@ -1,6 +1,7 @@
 import type { HostName, MoveId, VmId } from "../ids.ts";
 import type { VmCheckpoint } from "../records/move.ts";
 import type { DiskBacking } from "../records/vm-details.ts";
+import type { NicSource, Renames } from "../records/renames.ts";
 
 export interface VmSnapshot {
   readonly name: string;
@@ -14,8 +15,17 @@ export interface VmSnapshot {
   readonly otherDisks?: readonly string[];
   /** Files of an external snapshot: images and saved memory. */
   readonly files: readonly string[];
+  /** The NICs and images that the definitions in the snapshot name. Absent: not read. */
+  readonly uses?: NamedParts;
+  /** Changes that `xml` still needs, oldest first, because the VM has moved to hosts with other names. */
+  readonly renames?: readonly Renames[];
   /** libvirt's record of the snapshot, with masked passwords. */
   readonly xml: string;
+}
+
+export interface NamedParts {
+  readonly nics: readonly NicSource[];
+  readonly images: readonly DiskBacking[];
 }
 
 /** Descriptions that libvirt does not migrate. They are stored from before the migration until a host has them again. */
@@ -30,6 +40,8 @@ export interface CarriedDescriptions {
   /** Names of snapshots whose data is only on the source. */
   readonly onSourceOnly: readonly string[];
   readonly checkpoints: readonly VmCheckpoint[];
+  /** Changes that the snapshots need once the VM has left the source. */
+  readonly renames?: Renames | undefined;
 }
 
 /** What a disk image records itself. libvirt reports backing images only for running VMs, and only its own snapshots. */

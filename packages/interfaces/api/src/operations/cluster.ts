@@ -7,12 +7,13 @@ import {
   hostSystemSchema,
   hostUpdatesSchema,
   hostSchema,
+  rememberedNamesSchema,
   snapshotSchema,
   automationStepSchema,
   vmTrafficSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
-import { hostListSchema, migrationAddressBody, newHostSchema, quarantineBody } from "../hosts.ts";
+import { hostListSchema, hostNamesBody, migrationAddressBody, newHostSchema, quarantineBody } from "../hosts.ts";
 import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
 import { maintenanceAnswer, maintenanceBody, maintenanceSchema } from "../maintenance.ts";
 import { hostRef, plainText, vmRef } from "../names.ts";
@@ -96,6 +97,27 @@ export const clusterOperations = operationsOf({
     body: migrationAddressBody,
     answers: { 204: z.null() },
     errors: ["host.unknown", "host.declared", "host.invalid", "host.failed"],
+  },
+  "hosts.names": {
+    method: "GET",
+    path: "/api/v1/hosts/:name/names",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the networks and folders that have other names on a host.",
+    params: hostParams,
+    answers: { 200: rememberedNamesSchema },
+    errors: ["host.unknown"],
+  },
+  "hosts.set-names": {
+    method: "POST",
+    path: "/api/v1/hosts/:name/names",
+    role: "operator",
+    acts: "once-by-key",
+    summary: "Changes the names that an added host has for networks and folders. Its other names stay.",
+    params: hostParams,
+    body: hostNamesBody,
+    answers: { 200: rememberedNamesSchema },
+    errors: ["host.unknown", "host.declared", "host.invalid"],
   },
   "hosts.remove": {
     method: "DELETE",

@@ -50,6 +50,11 @@ export function clusterHandlers({
       await plane.hosts.setMigrationAddress(params.name, body.address, signal);
       return { status: 204, body: null };
     },
+    "hosts.names": async ({ params }) => ({ status: 200, body: plane.hosts.names(params.name) }),
+    "hosts.set-names": async ({ params, body, signal }) => {
+      await plane.hosts.setNames(params.name, body, signal);
+      return { status: 200, body: plane.hosts.names(params.name) };
+    },
     "hosts.remove": async ({ params, caller }) => {
       await plane.hosts.remove(params.name, caller.actor);
       return { status: 204, body: null };

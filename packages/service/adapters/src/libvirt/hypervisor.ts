@@ -29,6 +29,7 @@ import type {
   InventoryHost,
   JobKind,
   DomainState,
+  Renames,
   TransferFigures,
   VirtualNetwork,
   VmCheckpoint,
@@ -121,6 +122,7 @@ import type { Relay } from "../relay/relay.ts";
 import { tuneTransfer } from "./tune-transfer.ts";
 import { watchEvents } from "./watch-events.ts";
 import { sharedLimits } from "@trunkline/ports";
+import { renamedXml } from "./renamed-xml.ts";
 
 export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   readonly host: HostName;
@@ -363,8 +365,12 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     await this.#ask(doing, "domainSetAutostart", { dom: domByUuid(vm), autostart: isOn ? 1 : 0 }, signal);
   }
 
-  async define(xml: string, signal: AbortSignal): Promise<void> {
-    await this.#on("define the VM", signal, async (connection) => await defineVm(connection, xml, signal));
+  async define(xml: string, signal: AbortSignal, renames?: Renames): Promise<void> {
+    await this.#on(
+      "define the VM",
+      signal,
+      async (connection) => await defineVm(connection, renamedXml(xml, renames), signal),
+    );
   }
 
   async undefine(vm: VmId, signal: AbortSignal): Promise<void> {

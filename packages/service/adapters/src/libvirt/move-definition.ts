@@ -6,10 +6,11 @@
 import { domByUuid, migrateFlags, typedParam } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, VmId } from "@trunkline/model";
+import type { HostName, Renames, VmId } from "@trunkline/model";
 import { powerOf } from "./domain-state.ts";
 import { hostError } from "./errors.ts";
 import { libvirtLimits } from "./limits.ts";
+import { renamedXml } from "./renamed-xml.ts";
 
 export interface DefinitionEnd {
   readonly host: HostName;
@@ -25,7 +26,7 @@ const noCookie = new Uint8Array(0);
 export async function moveDefinition(
   source: DefinitionEnd,
   target: DefinitionEnd,
-  vm: { readonly id: VmId; readonly name: string },
+  vm: { readonly id: VmId; readonly name: string; readonly renames?: Renames | undefined },
   signal: AbortSignal,
 ): Promise<void> {
   const dom = domByUuid(vm.id);
@@ -52,7 +53,7 @@ export async function moveDefinition(
         throw new TrunklineError("host.failed", `${vm.name} was started on ${source.host} in the meantime`);
     });
     return await on(target, `receive the definition of ${vm.name}`, async ({ connection }) => {
-      const given = [...params, typedParam.string("destination_xml", begun.xml)];
+      const given = [...params, typedParam.string("destination_xml", renamedXml(begun.xml, vm.renames))];
       await connection.call("domainMigratePrepare3Params", { params: given, cookie: begun.cookie, flags }, options);
       return await finish(0).catch(async (error: unknown) => {
         await finish(1).catch(() => undefined);

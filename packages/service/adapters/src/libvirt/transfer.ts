@@ -9,7 +9,15 @@
  * close and libvirt cancels the migration on both hosts.
  */
 import { isIPv6 } from "node:net";
-import { domByUuid, migrateFlags, migrateParam, remoteErrorCode, typedParam, domainState } from "@trunkline/libvirt";
+import {
+  domByUuid,
+  migrateFlags,
+  migrateParam,
+  remoteErrorCode,
+  typedParam,
+  domainState,
+  xmlFlags,
+} from "@trunkline/libvirt";
 import type { Connection, Dom, LibvirtError, TypedParam } from "@trunkline/libvirt";
 import { defaultThrottleTrigger } from "@trunkline/migration";
 import { TrunklineError, assert, messageOf } from "@trunkline/model";
@@ -25,6 +33,7 @@ import { askMonitor } from "./monitor.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { startError, startTimeoutMs } from "./start-timeout.ts";
 import { libvirtLimits } from "./limits.ts";
+import { renamedXml } from "./renamed-xml.ts";
 
 export async function openTransfer(
   source: InventoryHost,
@@ -72,6 +81,7 @@ class LibvirtTransfer implements Transfer {
   /** The last successful call, so that `unwind` cancels only completed steps. */
   #reached: "nothing" | "begun" | "prepared" | "performed" | "finishing" | "finished" | "over" = "nothing";
   #xml = "";
+  #storedDefinition: readonly TypedParam[] = [];
   #uri: string | null = null;
   #cookie: Uint8Array = emptyCookie;
 
@@ -113,10 +123,30 @@ class LibvirtTransfer implements Transfer {
     const args = { dom: this.#dom, params: this.#params(), flags: this.#sourceFlags };
     const { cookie, xml } = await connection.call("domainMigrateBegin3Params", args, withTimeout(signal));
     this.#cookie = cookie;
-    this.#xml = xml;
     this.#reached = "begun";
+    this.#xml = this.#renamed(xml);
     if (this.#options.recoversPostCopy === true) return;
+    // Begin holds a job, so nobody can change the stored definition after this reading.
+    this.#storedDefinition = await this.#renamedDefinition("persistent_xml", signal);
     this.#isPaused = await this.#isSourcePaused(signal);
+  }
+
+  /** Returns the parameter that replaces the running or the stored definition on the target, if it needs other names. */
+  async #renamedDefinition(
+    name: "destination_xml" | "persistent_xml",
+    signal: AbortSignal,
+  ): Promise<readonly TypedParam[]> {
+    const { renames, isPersistent } = this.#options;
+    const isStored = name === "persistent_xml";
+    if (renames === undefined || (isStored && !isPersistent)) return [];
+    const args = { dom: this.#dom, flags: xmlFlags.secure | (isStored ? xmlFlags.inactive : xmlFlags.migratable) };
+    const { xml } = await this.#source.connection.call("domainGetXmlDesc", args, withTimeout(signal));
+    return [typedParam.string(name, this.#renamed(xml))];
+  }
+
+  #renamed(xml: string): string {
+    const { renames, disks } = this.#options;
+    return renamedXml(xml, renames, disks?.copy === "full" ? disks.targets : []);
   }
 
   async #isSourcePaused(signal: AbortSignal): Promise<boolean> {
@@ -257,7 +287,7 @@ class LibvirtTransfer implements Transfer {
         const args = {
           dom: this.#dom,
           targetUri: null,
-          params: this.#params(),
+          params: [...this.#params(), ...this.#storedDefinition],
           cookie: this.#cookie,
           flags: this.#sourceFlags,
         };
@@ -322,7 +352,12 @@ class LibvirtTransfer implements Transfer {
       await this.#on(this.#source, "migrate the VM", async ({ connection }) => {
         const autoConverge = this.#options.autoConverge === undefined ? 0 : migrateFlags.autoConverge;
         const flags = this.#commonFlags | migrateFlags.peerToPeer | autoConverge;
-        const args = { dom: this.#dom, targetUri: targetPeerUri, params: this.#params(), cookie: emptyCookie, flags };
+        const params = [
+          ...this.#params(),
+          ...(await this.#renamedDefinition("destination_xml", signal)),
+          ...(await this.#renamedDefinition("persistent_xml", signal)),
+        ];
+        const args = { dom: this.#dom, targetUri: targetPeerUri, params, cookie: emptyCookie, flags };
         await connection.call("domainMigratePerform3Params", args, { signal, timeoutMs: null });
         this.#reached = "over";
       });

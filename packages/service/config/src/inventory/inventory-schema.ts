@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ipAddress } from "@trunkline/api";
+import { ipAddress, networkName } from "@trunkline/api";
 import { vmManagers } from "@trunkline/migration";
 import { packageManagers } from "@trunkline/model";
 import { fixedShareBps, rateStepBps } from "@trunkline/scheduler";
@@ -30,6 +30,20 @@ const migrationInterface = {
   rateBps: z.number().positive().optional(),
 };
 
+const folder = z
+  .string()
+  .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/, "an absolute folder such as /srv/vms, without a slash at its end");
+
+/** Each own name must lead back to one common name. */
+const ownNames = (text: z.ZodString) =>
+  z
+    .record(text, text)
+    .refine(
+      (names) => new Set(Object.values(names)).size === Object.keys(names).length,
+      "two common names have the same name on this host",
+    )
+    .optional();
+
 export const hostSchema = z.strictObject({
   name: nameOfHost,
   uri: z
@@ -42,6 +56,10 @@ export const hostSchema = z.strictObject({
   cpuThreads: z.int().positive().optional(),
   cpuSpeed: z.number().min(0.1).max(10).optional(),
   domain: z.string().min(1).max(63).optional(),
+  names: z
+    .strictObject({ networks: ownNames(networkName), storage: ownNames(folder) })
+    .describe("The host's own names for networks and folders, by the names that the other hosts use.")
+    .optional(),
   migration: z
     .strictObject({
       ...migrationInterface,

@@ -47,7 +47,7 @@ const limits = {
   definitionsAtOnce: 50,
 } as const;
 
-type AskedWorld = Pick<World, "hypervisor" | "files" | "firmware" | "processes" | "clock">;
+type AskedWorld = Pick<World, "inventory" | "hypervisor" | "files" | "firmware" | "processes" | "clock">;
 
 export class DefinitionBackup {
   readonly #world: AskedWorld;

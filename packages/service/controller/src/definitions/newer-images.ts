@@ -5,13 +5,15 @@
  */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { remembered } from "@trunkline/model";
+import { remembered, renameOfImage, renamedImage } from "@trunkline/model";
 import type {
+  BackedUpImage,
   BackedUpVm,
   DiskBacking,
   HostName,
   ImageObservation,
   ImagePlace,
+  Renames,
   Snapshot,
   VmDescription,
   VmDisk,
@@ -35,6 +37,8 @@ export interface PlannedStart {
   /** The definition from which the host would start the VM. */
   readonly definition: VmDescription;
   readonly kept: BackedUpVm | undefined;
+  /** The names that the images of `kept` have on the host. */
+  readonly renames?: Renames | undefined;
   readonly snapshot: Snapshot;
 }
 
@@ -51,7 +55,8 @@ export class NewerImageSearch {
   }
 
   /** @returns null if nothing points to a newer image. @throws host.unreachable, host.failed. */
-  async whyOutdated(start: PlannedStart, signal: AbortSignal): Promise<string | null> {
+  async whyOutdated(planned: PlannedStart, signal: AbortSignal): Promise<string | null> {
+    const start = { ...planned, kept: planned.kept && withRenamedImages(planned.kept, planned.renames) };
     const files = this.#world.files(start.host);
     const reasons = await Promise.all([
       ...writtenDisks(start.definition).map(async (disk) => {
@@ -61,7 +66,7 @@ export class NewerImageSearch {
           (files === undefined ? null : await this.#whyOverlaid(files, { disk, image }, start, signal))
         );
       }),
-      this.#whyDefinedOtherwise(start, signal),
+      this.#whyDefinedOtherwise(planned, signal),
     ]);
     return reasons.find((why) => why !== null) ?? null;
   }
@@ -154,7 +159,7 @@ export class NewerImageSearch {
 
   /** A definition with an image that the controller has never seen counts as newer, unless its file is older. */
   async #whyDefinedOtherwise(
-    { host: own, definition, kept, snapshot }: PlannedStart,
+    { host: own, definition, kept, renames, snapshot }: PlannedStart,
     signal: AbortSignal,
   ): Promise<string | null> {
     const seen = new Set([
@@ -165,7 +170,8 @@ export class NewerImageSearch {
       if (id !== definition.id || power !== "shutoff" || isLastSeen) continue;
       const stored = await this.#world.hypervisor(host).storedDefinition(id, this.#bounded(signal));
       for (const { target, backing } of stored === undefined ? [] : writtenDisks(stored.description)) {
-        if (seen.has(nameOf(backing))) continue;
+        if (seen.has(nameOf(backing)) || (host === kept?.host && seen.has(nameOf(renamedImage(backing, renames)))))
+          continue;
         const twin = definition.disks.find((disk) => disk.target === target);
         const image = twin && (await locate(this.#world.files(own), twin.backing, signal));
         const other = await locate(this.#world.files(host), backing, signal);
@@ -179,6 +185,26 @@ export class NewerImageSearch {
   #bounded(signal: AbortSignal): AbortSignal {
     return AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
   }
+}
+
+function withRenamedImages(kept: BackedUpVm, renames: Renames | undefined): BackedUpVm {
+  if (renames === undefined) return kept;
+  const { disks, lastRun } = kept;
+  const names = new Map(renames.images.map(({ from, to }) => [nameOf(from), nameOf(to)]));
+  const renamed = (image: BackedUpImage): BackedUpImage => {
+    const found = renameOfImage(image.backing, renames);
+    return found === undefined ? image : { ...image, backing: found.to, path: found.path };
+  };
+  return {
+    ...kept,
+    disks: disks?.map((disk) => ({ ...disk, images: disk.images.map(renamed) })),
+    lastRun: lastRun && {
+      inUse: Object.fromEntries(
+        Object.entries(lastRun.inUse).map(([disk, image]) => [disk, renamedImage(image, renames)]),
+      ),
+      older: lastRun.older.map((name) => names.get(name) ?? name),
+    },
+  };
 }
 
 interface ClosedPool {
@@ -208,7 +234,7 @@ async function whyReplaced(
 ): Promise<string | null> {
   const name = nameOf(disk.backing);
   const used = kept?.lastRun?.inUse[disk.target];
-  if (used !== undefined && kept?.lastRun?.older.includes(name) === true) {
+  if (used !== undefined && nameOf(used) !== name && kept?.lastRun?.older.includes(name) === true) {
     const last = await locate(files, used, signal);
     if (last.place?.kind !== "absent" && olderByS(last, image) <= 0)
       return `the VM last used ${nameOf(used)} as its disk ${disk.target}, but its definition contains ${name}`;

@@ -1,4 +1,6 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
+import { isAtRest } from "@trunkline/migration";
+import type { MoveState, PlannedRenames } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
@@ -7,6 +9,8 @@ import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import { withNewPasswords } from "./new-passwords.ts";
+import { readRenamesOfBackup } from "../facts/read-renames.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 export interface StartFromBackupOptions {
   readonly world: Pick<World, "hypervisor" | "files" | "firmware" | "clock" | "random">;
@@ -29,8 +33,28 @@ export async function whyNotElsewhere(
   const cameShared =
     startedFrom.includes(kept.host) ||
     (kept.host !== lastHost && (await cameWithSharedDisks(journal, kept, lastHost, hasArrived)));
-  return whyDisksUnverified(cameShared ? { ...kept, host: lastHost } : kept, change, lastHost);
+  return (
+    whyDisksUnverified(cameShared ? { ...kept, host: lastHost } : kept, change, lastHost) ??
+    (await whyCopiedAway(journal, kept))
+  );
 }
+
+/** A migration to another folder may leave the old image on shared storage, where every host could start it. */
+async function whyCopiedAway(journal: Journal, { vm, host, readAt }: BackedUpVm): Promise<string | null> {
+  for (const { request, state, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
+    const copy = request.plan?.disks?.find(({ targetPath }) => targetPath !== undefined);
+    if (copy === undefined || request.source !== host || hasStayed(state) || (isAtRest(state) && changedAt < readAt))
+      continue;
+    // Only a client decides itself when the target runs the VM.
+    const last = request.driver === "client" ? "performed" : "start";
+    if ((await journal.transitions(request.id)).some(({ event }) => event?.kind === last))
+      return `the disk ${copy.target} was copied to ${copy.targetPath} on ${request.target}, which may have newer data than ${copy.path}`;
+  }
+  return null;
+}
+
+const hasStayed = (state: MoveState): boolean =>
+  state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
 
 /** True if Trunkline's migrations have proved that both hosts share the disks. */
 async function cameWithSharedDisks(
@@ -48,8 +72,7 @@ async function cameWithSharedDisks(
     // The definition was read on the target of a migration whose hosts failed before the VM was observed there.
     if (request.source === place && request.target === host && createdAt < readAt)
       return request.copyStorage === undefined;
-    const hasStayed = state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
-    if (request.target !== place || (mustExplain && hasStayed)) continue;
+    if (request.target !== place || (mustExplain && hasStayed(state))) continue;
     if (request.copyStorage !== undefined) return false;
     place = request.source;
     if (place === host) return true;
@@ -60,15 +83,28 @@ async function cameWithSharedDisks(
 /** Maximum number of migrations to search, because definitions are read again soon after each one. */
 const movesSinceReading = 8;
 
-export async function whyNotOnTarget(
-  { world, store: { definitions } }: StartFromBackupOptions,
+/** A backup with the names that the VM gets on one host. The checks and the start use the same object. */
+export interface BackupOnHost extends PlannedRenames {
+  readonly kept: BackedUpVm;
+  readonly target: HostName;
+}
+
+export const backupOn = async (
+  world: InformedWorld,
   kept: BackedUpVm,
   target: HostName,
   signal: AbortSignal,
+): Promise<BackupOnHost> => ({ kept, target, ...(await readRenamesOfBackup(world, kept, { target }, signal)) });
+
+export async function whyNotOnTarget(
+  { world, store: { definitions } }: StartFromBackupOptions,
+  { kept, target, renames, checks }: BackupOnHost,
+  signal: AbortSignal,
 ): Promise<string | null> {
+  if (checks[0] !== undefined) return checks[0].message;
   const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
   const [proofs, old] = await Promise.all([
-    proveBackedUpDisks({ world, definitions }, kept, target, signal),
+    proveBackedUpDisks({ world, definitions }, kept, target, signal, renames),
     target === kept.host ? undefined : world.hypervisor(target).storedDefinition(kept.vm, bounded),
   ]);
   // libvirt keeps saved memory when a definition is replaced, and every start resumes it.
@@ -83,17 +119,19 @@ export async function whyNotOnTarget(
  */
 export async function defineFromBackup(
   { world, store }: StartFromBackupOptions,
-  kept: BackedUpVm,
-  target: HostName,
+  { kept, target, renames }: BackupOnHost,
   signal: AbortSignal,
 ): Promise<boolean> {
   const hypervisor = world.hypervisor(target);
   const before = await storeReplaced({ world, store }, kept, target, signal);
   await putVariables(world.firmware(target), target, kept, signal);
-  await hypervisor.define(withNewPasswords(kept.xml, world.random), signal);
+  await hypervisor.define(withNewPasswords(kept.xml, world.random), signal, renames);
   if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
+  const snapshots = kept.snapshots?.map((snapshot) =>
+    renames === undefined ? snapshot : { ...snapshot, renames: [renames] },
+  );
   // The VM can run without the descriptions, and the failed host keeps its own ones.
-  await restoreSnapshots(world, kept, target, signal).catch(() => undefined);
+  await restoreSnapshots(world, { ...kept, snapshots }, target, signal).catch(() => undefined);
   return before !== undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Reads the storage pools of a host, and which of them share a file system or folder with other pools. */
+import { isPoolOfFiles } from "@trunkline/migration";
 import { basename } from "node:path";
 import { remembered } from "@trunkline/model";
 import type { FolderProof, HostName, ImageObservation, NetworkBacking } from "@trunkline/model";
@@ -43,7 +44,7 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
         if (ceph !== undefined) return { ...own, ceph, ...cephFigures(ceph, await cephSpaceOf(ceph)) };
         if (path === undefined) return { ...own, ...reported };
         if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
-        return fileSystemTypes.has(type)
+        return isPoolOfFiles(type)
           ? { ...own, ...reported, ...(await folderFigures(world, host, path, signal)) }
           : { ...own, ...reported };
       },
@@ -58,7 +59,7 @@ export async function sameFoldersOn(
   pools: readonly HostPool[],
   signal: AbortSignal,
 ): Promise<readonly HostPool[]> {
-  const files = pools.filter(({ type }) => fileSystemTypes.has(type));
+  const files = pools.filter(({ type }) => isPoolOfFiles(type));
   const found = await identifyFiles(
     world.files(host),
     files.map(({ path = "" }) => path),
@@ -71,13 +72,11 @@ export async function sameFoldersOn(
   });
 }
 
-const fileSystemTypes = new Set(["dir", "fs", "netfs", "vstorage"]);
-
 /** These pools list the LUNs of a storage system, and always report that nothing is free. */
 const lunTypes = new Set(["iscsi", "iscsi-direct", "scsi", "mpath"]);
 
 /** True for the types of pools in which libvirt can create the new image of a disk move. */
-export const takesNewImages = (type: string): boolean => fileSystemTypes.has(type) || type === "logical";
+export const takesNewImages = (type: string): boolean => isPoolOfFiles(type) || type === "logical";
 
 /** Reads the file system itself, because libvirt updates the figures of a pool only when the pool is refreshed. */
 async function folderFigures(

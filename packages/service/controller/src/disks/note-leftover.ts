@@ -31,13 +31,13 @@ export async function noteLeftover(
 }
 
 export const filesLeftBy = ({ id, vm, vmName, source, target, plan }: MoveRequest): readonly LeftFile[] =>
-  (plan?.disks ?? []).map(({ target: disk, path, format, allocatedBytes }) => ({
+  (plan?.disks ?? []).map(({ target: disk, path, targetPath = path, format, allocatedBytes }) => ({
     id: `${id}-${disk}`,
     host: source,
     path,
     vm,
     vmName,
-    replacedBy: { host: target, path },
+    replacedBy: { host: target, path: targetPath },
     format,
     bytes: allocatedBytes,
   }));

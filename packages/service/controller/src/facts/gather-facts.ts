@@ -1,6 +1,14 @@
-import { known, unknown } from "@trunkline/migration";
-import type { DiskProof, Known, MigrationNetworkFacts, MoveFacts, StreamFacts } from "@trunkline/migration";
-import { TrunklineError, remembered } from "@trunkline/model";
+import { known, unknown, withArrivingNics } from "@trunkline/migration";
+import type {
+  DiskProof,
+  Known,
+  MigrationNetworkFacts,
+  MoveFacts,
+  PlannedRenames,
+  RequestedNames,
+  StreamFacts,
+} from "@trunkline/migration";
+import { TrunklineError, namesOfHost, remembered } from "@trunkline/model";
 import type {
   DomainState,
   HostFacts,
@@ -35,6 +43,7 @@ import { inspectNextStart } from "./next-start.ts";
 import { lostInRestart, readVmParts } from "./vm-parts.ts";
 import type { VmParts } from "./vm-parts.ts";
 import type { VlanProofCache } from "./network/vlan-proof-cache.ts";
+import { readRenames } from "./read-renames.ts";
 
 const limits = {
   /** Attempts to read a VM's state from a host that answers other queries. */
@@ -46,6 +55,7 @@ export interface MoveQuestion {
   readonly target: HostName;
   readonly driver: MoveDriver;
   readonly copyStorage?: { readonly copy: StorageCopy; readonly records: StoredDisks };
+  readonly requested?: RequestedNames | undefined;
   readonly stream?: StreamFacts;
   readonly alongside: readonly MoveRequest[];
   readonly placements: Placements;
@@ -55,6 +65,7 @@ export interface MoveQuestion {
   /** Stored data of the VM, set if its host does not answer. */
   readonly kept?: {
     readonly description: VmDescription;
+    readonly planned: PlannedRenames;
     readonly disks: Promise<readonly DiskProof[]>;
     readonly lostInRestart?: readonly string[] | undefined;
   };
@@ -72,6 +83,12 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
   const seen = kept === undefined ? spec.planView?.described.get(spec.vm.id) : undefined;
   const switches = spec.planView?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
   const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
+  const readParts = described.then(async (vm) =>
+    kept === undefined ? await partsOf(world, spec, vm, signal) : undefined,
+  );
+  const ends = { source: sourceName, target: spec.target, requested: spec.requested, reading: switches };
+  const planned =
+    kept === undefined ? readRenames(world, ends, async () => await readParts, signal) : Promise.resolve(kept.planned);
   // The test of the VLANs takes longest, so it starts first.
   const nicFacts = inspectNics(
     world,
@@ -80,6 +97,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
       source: sourceName,
       target: spec.target,
       reading: switches,
+      renames: planned.then(({ renames }) => renames),
       vlanProofs: spec.vlanProofs,
       isPlanned: spec.planView !== undefined,
       ...(kept === undefined ? {} : { sourceIsSilent: silence }),
@@ -88,7 +106,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
   );
   // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
-  const parts = kept === undefined ? await partsOf(world, spec, await described, signal) : undefined;
+  const [parts, { renames, checks: renameChecks }] = await Promise.all([readParts, planned]);
   const vm = parts?.current ?? (await described);
 
   const frozen =
@@ -123,7 +141,8 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     compareCpu(world, [source, target], vm, signal, spec.planView),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
-    kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),
+    kept?.disks ??
+      Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal, renames))),
     hostNeedsFound(world, answering, vm, signal),
     kept === undefined
       ? testMigrationPath(world, [sourceName, spec.target], spec.alongside, signal)
@@ -133,8 +152,8 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     hostSettings(world, answering, vm, spec.stream, signal),
     parts === undefined || vm.snapshotCount === 0
       ? undefined
-      : inspectSnapshots(parts, [sourceFiles, targetFiles], signal),
-    parts && inspectNextStart(world, parts, [sourceName, spec.target], signal),
+      : inspectSnapshots(parts, [sourceFiles, targetFiles], signal, renames),
+    parts && inspectNextStart(world, parts, [sourceName, spec.target], signal, renames),
     variablesUsersOf(world, spec, vm, signal),
     spec.vm.power === "shutoff" ? undefined : emulatorOf(source, vm, signal),
   ]);
@@ -147,6 +166,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
           {
             ...spec.copyStorage,
             vm,
+            renames,
             source: sourceName,
             target: spec.target,
             alongside: spec.alongside,
@@ -160,11 +180,15 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
   const isMainNetwork = over.inventory === world.inventory;
   const shared = isMainNetwork && seen !== undefined ? spec.planView?.fabric : undefined;
   const placed = new Set(targetHost.known ? targetHost.value.vms.map((other) => other.id) : []);
-  return {
+  const facts: MoveFacts = {
     vm,
     source: sourceName,
     target: spec.target,
     driver: spec.driver,
+    renames,
+    renameChecks,
+    requestedNetworks: spec.requested?.networks,
+    sourceNames: namesOfHost(world.inventory, sourceName),
     manageVmsOf: world.inventory.manageVmsOf ?? [],
     sourceState,
     targetState,
@@ -213,6 +237,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     migrationNetwork: pathToTarget,
     ...nics,
   };
+  return { ...facts, fabric: withArrivingNics(facts.fabric, facts) };
 }
 
 async function descriptionOf(

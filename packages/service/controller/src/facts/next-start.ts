@@ -1,6 +1,6 @@
 import { known } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
-import type { HostName } from "@trunkline/model";
+import type { HostName, Renames } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { tryDisk } from "./disks/disk-proofs.ts";
@@ -14,12 +14,15 @@ export async function inspectNextStart(
   parts: VmParts,
   [source, target]: readonly [source: HostName, target: HostName],
   signal: AbortSignal,
+  renames?: Renames,
 ): Promise<MoveFacts["nextStart"]> {
   if (!parts.isOff && !parts.stored.known) return parts.stored;
   const vm = neededAtNextStart(parts);
   if (vm === undefined) return undefined;
   const [disks, needs, equipment] = await Promise.all([
-    Promise.all(vm.disks.map(async (disk) => await tryDisk(world.files(source), world.files(target), disk, signal))),
+    Promise.all(
+      vm.disks.map(async (disk) => await tryDisk(world.files(source), world.files(target), disk, signal, renames)),
+    ),
     hostNeedsFound(world, [source, target], vm, signal),
     tryRead(world.hypervisor(target).equipment(vm, signal)),
   ]);

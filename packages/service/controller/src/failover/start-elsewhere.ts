@@ -1,10 +1,17 @@
 /** Starts a VM of a failed host on another host from its stored definition. */
-import { TrunklineError, commandLine, isStorageLocked, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, isStorageLocked, messageOf, renamedVm } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm, LastSeenVm, VmId, VmRestart } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
 import { savedMemoryText } from "../definitions/backup-record.ts";
 import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-definition-backup.ts";
-import { defineFromBackup, undefineCopy, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import {
+  backupOn,
+  defineFromBackup,
+  undefineCopy,
+  whyNotElsewhere,
+  whyNotOnTarget,
+} from "../definitions/start-from-backup.ts";
+import type { BackupOnHost } from "../definitions/start-from-backup.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
@@ -75,10 +82,11 @@ export async function startElsewhere(
   let undo = async (): Promise<void> => undefined;
   try {
     const hypervisor = world.hypervisor(target);
+    const backup = await findBackupFor(options, restart, signal);
     // The checks run in parallel, because queries to a host without power end only with their timeouts.
     const [copy, why] = await Promise.all([
       target === from ? "none" : copyOnFailedHost(options, restart, signal),
-      whyNotRestart(options, restart, new NewerImageSearch(world), signal),
+      whyNotRestart(options, restart, new NewerImageSearch(world), signal, backup),
     ]);
     if (copy === "unknown") return "unknown";
     const obstacle = why ?? (isHome(options, restart) ? await whyDisksMoving(store.disks, vm) : null);
@@ -90,10 +98,9 @@ export async function startElsewhere(
     );
     if (there.kind === "present" && there.job === "none" && isLeftByMove(there)) await hypervisor.destroy(vm, signal);
     if (!isHome(options, restart) || (await hypervisor.storedDefinition(vm, signal)) === undefined) {
-      const kept = await findDefinitionBackup(store, vm);
-      if (kept === undefined) return refused(noDefinition);
-      const hadOne = await defineFromBackup(options, kept, target, signal);
-      if (!hadOne) undo = async () => await undefineCopy(hypervisor, vm, kept.snapshots, signal);
+      if (backup === undefined) return refused(noDefinition);
+      const hadOne = await defineFromBackup(options, backup, signal);
+      if (!hadOne) undo = async () => await undefineCopy(hypervisor, vm, backup.kept.snapshots, signal);
     }
     const defined = await hypervisor.storedDefinition(vm, signal);
     if (defined === undefined) return refused(`${target} no longer has the VM`);
@@ -128,13 +135,15 @@ export async function whyNotRestart(
   question: RestartQuestion,
   search: NewerImageSearch,
   signal: AbortSignal,
+  found?: BackupOnHost,
 ): Promise<string | null> {
   const { world, store, seen, guard } = options;
   const { vm, from, target, oldCopies } = question;
   const known = seen.get(vm);
   if (known?.isUnverified === true && !known.startsWithHost) return unverifiedText(known.name);
-  const kept = await findDefinitionBackup(store, vm);
-  const start = { host: target, kept, snapshot: options.snapshot() };
+  const backup = found ?? (await findBackupFor(options, question, signal));
+  const kept = backup?.kept;
+  const start = { host: target, kept, renames: backup?.renames, snapshot: options.snapshot() };
   const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
   const own = isHome(options, question) ? await world.hypervisor(target).storedDefinition(vm, bounded) : undefined;
   if (own !== undefined)
@@ -144,7 +153,7 @@ export async function whyNotRestart(
     );
   const wasKept = question.afterBoot === true || question.afterCrash === true;
   if (wasKept && known?.persistent === true && isHome(options, question)) return missingText(known);
-  if (kept === undefined) return noDefinition;
+  if (backup === undefined || kept === undefined) return noDefinition;
   if (kept.lacks.length > 0 && !isHome(options, question)) {
     // A migration removes these parts from its source together with the definition.
     const hasThem =
@@ -153,13 +162,22 @@ export async function whyNotRestart(
   }
   return (
     (await whyNotElsewhere(store, kept, known?.host ?? from, oldCopies)) ??
-    (await whyNotOnTarget(options, kept, target, signal)) ??
+    (await whyNotOnTarget(options, backup, signal)) ??
     (kept.description === undefined
       ? noDefinition
-      : await search.whyOutdated({ ...start, definition: kept.description }, signal)) ??
+      : await search.whyOutdated({ ...start, definition: renamedVm(kept.description, backup.renames) }, signal)) ??
     // The target is proven to have the disks that the last host has identified.
     (await guard.whyNot({ vm, name: kept.name, host: kept.host, disks: writtenInBackup(kept) }, signal))
   );
+}
+
+async function findBackupFor(
+  { world, store }: Pick<VmRestartsOptions, "world" | "store">,
+  { vm, target }: RestartQuestion,
+  signal: AbortSignal,
+): Promise<BackupOnHost | undefined> {
+  const kept = await findDefinitionBackup(store, vm);
+  return kept && (await backupOn(world, kept, target, signal));
 }
 
 const missingText = ({ host, name }: LastSeenVm): string =>

@@ -10,8 +10,10 @@ import type {
   HostSystem,
   HostUpdates,
   MaintenanceVms,
+  NameChanges,
   PowerAutomation,
   PowerOverview,
+  RememberedNames,
 } from "@trunkline/model";
 import { refuseReadOnly, uriOfHost, clusterOfHost, refuseManaged } from "@trunkline/ports";
 import type { CutOffHost } from "@trunkline/scheduler";
@@ -75,6 +77,14 @@ export class HostRequests implements HostPlane {
 
   async setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void> {
     await this.#options.hosts.setMigrationAddress(host, address, signal);
+  }
+
+  names(host: HostName): RememberedNames {
+    return this.#options.hosts.names(host);
+  }
+
+  async setNames(host: HostName, changes: NameChanges, signal: AbortSignal): Promise<void> {
+    await this.#options.hosts.setNames(host, changes, signal);
   }
 
   async remove(host: HostName, actor: string): Promise<void> {

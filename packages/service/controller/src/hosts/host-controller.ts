@@ -1,6 +1,14 @@
-import { commandLine, countText, hostName, TrunklineError } from "@trunkline/model";
-import type { HostName, HostObservation, HostProfile, InventoryHost, Snapshot } from "@trunkline/model";
-import type { HostIdentity, Store, World, ServiceLog } from "@trunkline/ports";
+import { commandLine, countText, hasOwnNames, hostName, TrunklineError, namesOfHost } from "@trunkline/model";
+import type {
+  HostName,
+  HostObservation,
+  HostProfile,
+  InventoryHost,
+  NameChanges,
+  RememberedNames,
+  Snapshot,
+} from "@trunkline/model";
+import type { HostIdentity, Store, ServiceLog } from "@trunkline/ports";
 import { isSameDaemon, parseHost } from "@trunkline/config";
 import { readHostProfile } from "../discovery/host-profile.ts";
 import type { Collector } from "./collector.ts";
@@ -9,9 +17,11 @@ import { isSameHost } from "./same-host.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import type { NewHost } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { changedNames, verifyNames } from "./change-names.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 export interface HostControllerOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Store;
   readonly moves: { readonly unfinished: UnfinishedMoves };
   readonly collector: Collector;
@@ -77,6 +87,26 @@ export class HostController {
       });
     await this.inTurn(async () => {
       const host = changed();
+      await store.intents.putHost(host);
+      await world.attach(host);
+    });
+  }
+
+  names(host: HostName): RememberedNames {
+    const { world } = this.#options;
+    world.hypervisor(host);
+    return { host, isDeclared: world.declared.has(host), ...namesOfHost(world.inventory, host) };
+  }
+
+  async setNames(name: HostName, changes: NameChanges, signal: AbortSignal): Promise<void> {
+    const { world, store } = this.#options;
+    const hint = "Set `names` of the host in that file, and restart the controller: trunkline help other-names";
+    this.added(name, hint);
+    const verified = await verifyNames(world, name, changes, signal);
+    await this.inTurn(async () => {
+      const { names: before = {}, ...known } = this.added(name, hint);
+      const names = changedNames(name, before, verified);
+      const host = parseHost(hasOwnNames(names) ? { ...known, names } : known);
       await store.intents.putHost(host);
       await world.attach(host);
     });

@@ -31,7 +31,7 @@ interface Held {
 export async function noteDescriptions(
   world: Pick<World, "hypervisor" | "clock">,
   journal: Journal,
-  { id, vm, vmName, source }: MoveRequest,
+  { id, vm, vmName, source, renames }: MoveRequest,
   { snapshotCount, hasCheckpoints, onSourceOnly }: DescribedData,
 ): Promise<HeldDescriptions | undefined> {
   const host = world.hypervisor(source);
@@ -50,7 +50,11 @@ export async function noteDescriptions(
     vmName,
     source,
     readAt: world.clock.timestamp(),
-    snapshots: joined([...earlier.map((one) => one.snapshots), snapshots]),
+    snapshots: joined([
+      ...earlier.map((one) => one.snapshots.map((snapshot) => namedFor(source, one, snapshot))),
+      snapshots,
+    ]),
+    renames,
     onSourceOnly,
     checkpoints: joined([...earlier.map((one) => one.checkpoints), checkpoints]),
   };
@@ -70,6 +74,12 @@ function joined<Item extends { readonly name: string }>(lists: readonly (readonl
   const others = older.flat().filter(({ name }) => !names.has(name) && names.add(name));
   return [...newest, ...others];
 }
+
+/** A VM that is no longer on the source has the names of the migration's target. */
+const namedFor = (host: HostName, { source, renames }: CarriedDescriptions, snapshot: ReadSnapshot): ReadSnapshot =>
+  host === source || renames === undefined
+    ? snapshot
+    : { ...snapshot, renames: [...(snapshot.renames ?? []), renames] };
 
 const withoutPasswords = (held: HeldDescriptions): CarriedDescriptions => ({
   ...held,
@@ -139,7 +149,7 @@ async function putBack(
     list: async () => (await host.snapshots?.(vm, signal)) ?? [],
     add: async (snapshot, found) => {
       const isCurrent = snapshot.isCurrent && !found.some((one) => one.isCurrent);
-      await supported(host.restoreSnapshot, host)(vm, { ...snapshot, isCurrent }, signal);
+      await supported(host.restoreSnapshot, host)(vm, { ...namedFor(host.host, held, snapshot), isCurrent }, signal);
     },
   });
   const checkpoints = await addMissing(held.checkpoints, {

@@ -98,6 +98,7 @@ async function planLiveCopy(
     ...(isPaused ? { guest: "paused", mode: asked.mode === "postcopy" ? "precopy" : asked.mode } : {}),
     memoryMiB: facts.vm.memoryMiB,
     isPersistent: vm.persistent,
+    renames: facts.renames,
   };
   const links = memoryTraffic(facts.fabric, request.source, request.target);
   const user = linkUserOf(request, links);

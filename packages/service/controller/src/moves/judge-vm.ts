@@ -31,6 +31,7 @@ import { followersOf } from "./followers.ts";
 import { holdBlocks } from "./hold-blocks.ts";
 import type { Expectation, MoveContext } from "./judged-move.ts";
 import { checkTrial } from "./trial-moves.ts";
+import { readRenamesOfBackup } from "../facts/read-renames.ts";
 
 export interface VmQuestion {
   readonly purpose: Purpose;
@@ -135,6 +136,11 @@ async function factsFor(
     placements: placementsOf(snapshot),
     memoryOvercommit: policy.memoryOvercommit,
     copyStorage: request?.copyStorage && { copy: request.copyStorage, records: store.disks },
+    requested: request && {
+      networks: request.networks,
+      storage: request.storage,
+      isForSeveral: planView !== undefined || request.asked.parent !== undefined,
+    },
   };
   if (purpose === "restart") return await restartFacts(context, question, isObserved(snapshot, vm), signal);
   const facts = await gatherFacts(world, question, signal);
@@ -159,8 +165,11 @@ async function restartFacts(
     throw new TrunklineError("host.unreachable", message, { hint: `start ${vm.host} again` });
   }
   const { description, lostInRestart } = kept;
-  const disks = proveBackedUpDisks({ world, definitions: store.definitions }, kept, target, signal);
-  return withoutOwnCopy(await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal));
+  const planned = await readRenamesOfBackup(world, kept, { target, reading: question.planView?.reading }, signal);
+  const disks = proveBackedUpDisks({ world, definitions: store.definitions }, kept, target, signal, planned.renames);
+  return withoutOwnCopy(
+    await gatherFacts(world, { ...question, kept: { description, planned, disks, lostInRestart } }, signal),
+  );
 }
 
 /** A restart handles the VM's own copy on the target. A stopped copy under another name stays, because libvirt would refuse the VM. */

@@ -16,7 +16,8 @@ type PlacedMove = MoveSpec & { readonly target: HostName };
 export type Requester = Omit<Asked, "priority">;
 
 /** @throws host.unknown, vm.unknown, vm.ambiguous, usage.invalid. */
-export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: PlacedMove, asked: Requester): MoveRequest {
+export function moveRequest(world: RequestWorld, snapshot: Snapshot, given: PlacedMove, asked: Requester): MoveRequest {
+  const spec: PlacedMove = given.storage === undefined ? given : { ...given, copyStorage: given.copyStorage ?? "full" };
   const {
     id = moveId(world.random.uuid()),
     vm: wanted,

@@ -1,4 +1,4 @@
-import { accuracyOf, isCancellable } from "@trunkline/migration";
+import { accuracyOf, isCancellable, networkChoicesOf } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
 import { TrunklineError, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
 import type {
@@ -81,10 +81,11 @@ export class MoveRequests implements MovePlane {
     const cheaper = "facts" in judged ? await cheaperTimeOf(store.loads, vm, judged, nowMs) : undefined;
     const freeMemory =
       "facts" in judged ? await freeMemoryOf(world.hypervisor(vm.host), judged.facts.vm, signal) : undefined;
+    const networkChoices = "facts" in judged ? networkChoicesOf(judged.facts) : undefined;
     const unknowns = unknownsOf([report]);
     return {
       ...report,
-      ...defined({ cheaper, freeMemory }),
+      ...defined({ cheaper, freeMemory, networkChoices }),
       unknowns,
       outcome: isBlocked(report.checks) ? "refused" : "ready",
     };

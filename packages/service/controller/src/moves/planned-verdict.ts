@@ -1,6 +1,15 @@
 import { carries, indexFabric } from "@trunkline/fabric";
 import type { FabricIndex, Port } from "@trunkline/fabric";
-import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembered } from "@trunkline/model";
+import {
+  TrunklineError,
+  assert,
+  holdsMemory,
+  isBlocked,
+  namesOfHost,
+  propertiesOf,
+  remembered,
+  translatedPath,
+} from "@trunkline/model";
 import { KnownVerdicts } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
@@ -211,7 +220,8 @@ async function withoutOldDisks(
   const question = { world, snapshot, survey: neededImages(world) };
   let { checks, copiedDiskBytes } = verdict;
   for (const file of own) {
-    const disk = planView.described.get(vm.id)?.disks.find(({ backing }) => nameOf(backing) === file.path);
+    const path = translatedPath(file.path, namesOfHost(world.inventory, target), namesOfHost(world.inventory, vm.host));
+    const disk = planView.described.get(vm.id)?.disks.find(({ backing }) => nameOf(backing) === (path ?? file.path));
     const block = checks.find(
       ({ rule, severity, subject }) =>
         rule === "disk-copy" && severity === "block" && subject === `${vm.name}/${disk?.target ?? ""}`,
@@ -246,7 +256,7 @@ async function judgePlanned(
     ? judgeMove({ ...context, world, store }, request, observed, signal)
     : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
-  const disks = wanted.copyStorage === undefined ? undefined : judged.request.plan?.disks;
+  const disks = request.copyStorage === undefined ? undefined : judged.request.plan?.disks;
   const managed = judged.request.manager?.disks;
   const copiedDiskBytes =
     disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0) ?? (managed && copiedBytes(managed));

@@ -24,6 +24,7 @@ export function planStoppedMove(asked: MoveRequest, facts: MoveFacts): PlannedCo
     driver: "peer-to-peer",
     guest: "off",
     isPersistent: true,
+    renames: facts.renames,
     ...(disks.length === 0 ? {} : { plan: { mode: "precopy", maxDowntimeMs: 0, downtimeRises: false, disks } }),
   };
   return { request, predicted: predictionOf(disks), checks: [] };
@@ -46,25 +47,24 @@ function predictionOf(disks: readonly DiskCopy[]): Prediction {
 
 export async function moveStoppedVm(
   world: World,
-  { vm, vmName: name, source, target, plan }: MoveRequest,
+  { vm, vmName: name, source, target, plan, renames }: MoveRequest,
   signal: AbortSignal,
 ): Promise<void> {
-  const paths = (plan?.disks ?? []).map(({ path }) => path);
-  for (const path of paths) await copyImage(world, source, target, path, signal);
-  await moveDefinitionWithFiles(world, [source, target], { id: vm, name }, signal);
+  for (const disk of plan?.disks ?? []) await copyImage(world, source, target, disk, signal);
+  await moveDefinitionWithFiles(world, [source, target], { id: vm, name, renames }, signal);
 }
 
 async function copyImage(
   world: World,
   source: HostName,
   target: HostName,
-  path: string,
+  { path, targetPath = path }: DiskCopy,
   signal: AbortSignal,
 ): Promise<void> {
   if (world.copyImage === undefined) throw new TrunklineError("host.failed", `${source} cannot send ${path}`);
-  await world.copyImage(source, target, path, signal);
+  await world.copyImage(source, target, path, signal, targetPath);
   // libvirt does not flush the copy.
-  const flushed = await world.files(target)?.flush(path, signal);
+  const flushed = await world.files(target)?.flush(targetPath, signal);
   if (flushed?.known === false)
     throw new TrunklineError(
       "host.failed",

@@ -4,7 +4,7 @@
  */
 import { known } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { commandLine, messageOf } from "@trunkline/model";
+import { commandLine, messageOf, networkNameOf, renamedVm } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Hypervisor, Journal, StoredDefinition, World } from "@trunkline/ports";
@@ -61,7 +61,22 @@ export async function carryDefinition(
   if (!after.known) return [...carried, unread(request, `${request.target} does not report it: ${after.why}`)];
   // A missing definition means the VM was deleted or migrated again.
   if (stored.value === undefined || after.value === undefined) return carried;
-  return [...carried, ...comparison(request, stored.value.settings, after.value.settings)];
+  return [...carried, ...comparison(request, expectedSettings(stored.value, request), after.value.settings)];
+}
+
+function expectedSettings(
+  { settings, description }: StoredDefinition,
+  { renames }: MoveRequest,
+): StoredDefinition["settings"] {
+  const { disks, nics } = renamedVm(description, renames);
+  const expected = new Map<string, string>();
+  for (const { device, target, backing } of disks.filter((disk) => !description.disks.includes(disk))) {
+    if (backing.kind === "volume") expected.set(`${device} ${target}`, `${backing.pool} ${backing.volume}`);
+    else if ("path" in backing) expected.set(`${device} ${target}`, backing.path);
+  }
+  for (const nic of nics.filter((one) => !description.nics.includes(one)))
+    expected.set(`interface ${nic.mac}`, networkNameOf(nic)?.replace("/", " ") ?? "");
+  return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, expected.get(name) ?? value]));
 }
 
 async function startWithHost(

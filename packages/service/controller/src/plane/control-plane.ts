@@ -38,11 +38,13 @@ import type {
   MoveOptions,
   MovePreview,
   NetworkMatrix,
+  NameChanges,
   OnFailure,
   PoolStatus,
   PowerAutomation,
   PowerOverview,
   Prediction,
+  RememberedNames,
   ResourceClaims,
   ResourcePool,
   RuleKind,
@@ -358,6 +360,10 @@ export interface HostPlane {
   add(host: NewHost, actor: string): Promise<HostObservation>;
   /** @throws host.unknown, host.declared; host.invalid or host.failed unless the host reports this address. */
   setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void>;
+  /** @throws host.unknown. */
+  names(host: HostName): RememberedNames;
+  /** @throws host.unknown, host.declared; host.invalid if the host lacks a network or folder. */
+  setNames(host: HostName, changes: NameChanges, signal: AbortSignal): Promise<void>;
   /** Removes an added host, whose VMs keep running. @throws host.unknown, host.declared, host.busy. */
   remove(host: HostName, actor: string): Promise<void>;
 

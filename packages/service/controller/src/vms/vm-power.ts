@@ -7,12 +7,11 @@
  * - If a definition moves to another host, it is removed from the old host before the VM starts.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
-import { TrunklineError, commandLine } from "@trunkline/model";
+import { TrunklineError, commandLine, renamedVm } from "@trunkline/model";
 import { otherRunningCopy } from "@trunkline/scheduler";
 import type {
   DiskMoveRequest,
   HostName,
-  BackedUpVm,
   PowerReason,
   Snapshot,
   StartPlan,
@@ -21,14 +20,21 @@ import type {
   VmPowerResult,
 } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { Store, World, ServiceLog, Hypervisor } from "@trunkline/ports";
+import type { Store, ServiceLog, Hypervisor } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { MovePlane } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
-import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import {
+  backupOn,
+  defineFromBackup,
+  storeReplaced,
+  whyNotElsewhere,
+  whyNotOnTarget,
+} from "../definitions/start-from-backup.ts";
+import type { BackupOnHost } from "../definitions/start-from-backup.ts";
 import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
 import type { PlacementTracker } from "./placement-tracker.ts";
 import type { VmPowerRequest } from "../plane/vm-plane.ts";
@@ -38,13 +44,16 @@ import { needsMigration, refusalOf } from "./start-planner.ts";
 import type { StartPlanner } from "./start-planner.ts";
 import type { VmDefinitions } from "./vm-definitions.ts";
 import { activeCopy, refuseManagedVm } from "./find-copy.ts";
+import { readRenames } from "../facts/read-renames.ts";
+import { readVmParts } from "../facts/vm-parts.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 const limits = {
   movePollMs: 200,
 } as const;
 
 export interface VmPowerOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Pick<Store, "definitions" | "journal" | "disks">;
   readonly log: ServiceLog;
   readonly cluster: ClusterView;
@@ -125,8 +134,8 @@ export class VmPower {
     if (onFailedHost !== undefined && !(await failover.isOffNow(onFailedHost.host, signal)))
       throw refusalOf({ kind: "doubt", name: plan.name, hosts: [onFailedHost.host] }, vm);
     const stranded = onFailedHost ?? (await this.#options.planner.missingCopy(vm));
-    const kept = await this.#backupElsewhere(plan, stranded !== undefined, signal);
-    if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
+    const backup = await this.#backupElsewhere(plan, stranded !== undefined, signal);
+    if (backup !== undefined) await defineFromBackup(this.#options, backup, signal);
     else if (plan.definitionFrom !== null) await this.#moveDefinition(plan, plan.definitionFrom, actor, signal);
     const start = async (): Promise<void> => await world.hypervisor(plan.host).start(vm, signal);
     await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
@@ -147,7 +156,15 @@ export class VmPower {
     const [stored, described] = await Promise.all([source.storedDefinition(vm, signal), source.describeVm(vm, signal)]);
     await storeReplaced(this.#options, { vm, name }, host, signal);
     if (described === undefined || !needsMigration(described)) {
-      await moveDefinitionWithFiles(world, [from, host], { id: vm, name }, signal);
+      const parts = async () =>
+        await readVmParts(world, { vm: { id: vm, host: from, power: "shutoff" }, described }, signal);
+      const {
+        renames,
+        checks: [block],
+      } = await readRenames(world, { source: from, target: host }, parts, signal);
+      if (block !== undefined)
+        throw new TrunklineError("vm.no-place", `${name} was not moved to ${host}: ${block.message}`);
+      await moveDefinitionWithFiles(world, [from, host], { id: vm, name, renames }, signal);
       if (stored?.isAutostarted === true) await world.hypervisor(host).setAutostart(vm, true, signal);
       return;
     }
@@ -171,21 +188,23 @@ export class VmPower {
     { vm, name, host, definitionFrom }: StartPlan,
     isStranded: boolean,
     signal: AbortSignal,
-  ): Promise<BackedUpVm | undefined> {
+  ): Promise<BackupOnHost | undefined> {
     const { store, world, snapshot } = this.#options;
     const kept = await findDefinitionBackup(store, vm);
     if (kept === undefined || (!isStranded && kept.host === (definitionFrom ?? host))) return undefined;
+    const backup = await backupOn(world, kept, host, signal);
+    const { renames } = backup;
     const why =
       kept.lacks[0] ??
       (await whyNotElsewhere(store, kept, kept.host)) ??
-      (await whyNotOnTarget(this.#options, kept, host, signal)) ??
+      (await whyNotOnTarget(this.#options, backup, signal)) ??
       (kept.description &&
         (await new NewerImageSearch(world).whyOutdated(
-          { host, definition: kept.description, kept, snapshot: snapshot() },
+          { host, definition: renamedVm(kept.description, renames), kept, renames, snapshot: snapshot() },
           signal,
         ))) ??
       null;
-    if (why === null) return kept;
+    if (why === null) return backup;
     throw new TrunklineError(
       "vm.no-place",
       `${name} cannot start on ${host}, because the newest definition is from ${kept.host}: ${why}`,

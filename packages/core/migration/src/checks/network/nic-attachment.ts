@@ -1,12 +1,16 @@
+import { renamedNic } from "@trunkline/model";
 import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
 import { bridgeAttachment } from "./nic-bridge.ts";
 import { deviceAttachment } from "./nic-device.ts";
 import type { MoveFacts } from "../facts.ts";
 import { networkAttachment } from "./nic-network.ts";
+import { withProposal } from "./network-mapping.ts";
 
 export function nicsAttachable(facts: MoveFacts): readonly CheckResult[] {
   return facts.vm.nics.flatMap((nic) =>
-    attachmentOf(facts, nic).map((check) => (nic.isLinkDown === true ? withoutLink(nic, check) : check)),
+    attachmentOf(facts, nic)
+      .map((check) => withProposal(facts, nic, check))
+      .map((check) => (nic.isLinkDown === true ? withoutLink(nic, check) : check)),
   );
 }
 
@@ -31,9 +35,10 @@ function withoutLink({ mac }: VmNic, check: CheckResult): CheckResult {
 
 /** For a NIC in a libvirt network, libvirt chooses the bridge or device again on the target. */
 function attachmentOf(facts: MoveFacts, nic: VmNic): readonly CheckResult[] {
-  if (nic.network !== undefined) return networkAttachment(facts, nic, nic.network);
+  const { network, bridge } = renamedNic(nic, facts.renames);
+  if (network !== undefined) return networkAttachment(facts, nic, network);
   if (nic.kind === "direct" || nic.kind === "hostdev") return deviceAttachment(facts, nic);
-  if (nic.bridge !== undefined) return bridgeAttachment(facts, nic, nic.bridge);
+  if (bridge !== undefined) return bridgeAttachment(facts, nic, bridge);
   const about = { rule: "bridge-present", subject: `${facts.vm.name}/${nic.mac}` } as const;
   if (nic.kind === "user")
     return [

@@ -1,5 +1,5 @@
 import { isCutOff, lastingMtu, untilNextBoot } from "@trunkline/fabric";
-import { commandLine } from "@trunkline/model";
+import { commandLine, renamedNic } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { bridgeOfNic, pathMtuOf } from "./nic-facts.ts";
@@ -12,7 +12,8 @@ export function bridgeAttachment(facts: MoveFacts, nic: VmNic, name: string): re
   const rule = "bridge-present";
   const subject = `${target}/${name}`;
   const now = bridgeOfNic(nic, facts.sourceNetworking);
-  const make = makeOf(nic, now);
+  const renamed = renamedNic(nic, facts.renames);
+  const make = makeOf(renamed, renamed === nic ? now : undefined);
   const found = targetNetworking.bridges.filter((candidate) => candidate.name === name);
   const bridge = found.find((candidate) => make === undefined || candidate.make === make);
   if (bridge !== undefined)

@@ -1,5 +1,6 @@
 import type { PortVlans } from "@trunkline/fabric";
-import type { VirtualNetwork, VmNic } from "@trunkline/model";
+import { renamedNic } from "@trunkline/model";
+import type { NicSource, Renames, VirtualNetwork, VmNic } from "@trunkline/model";
 import type { AddressFamily, BridgeFirewall } from "../../firewall/rules.ts";
 import type { Known } from "../known.ts";
 import type { NetworkTools } from "./network-tools.ts";
@@ -32,6 +33,15 @@ export interface VlanProof {
   readonly switchPort?: string;
   /** Time of the test, if it is an earlier one that found a gap and the newest test proved nothing. */
   readonly heldSince?: string;
+}
+
+/** The test of a NIC whose network has another name on the target, or is missing there. */
+export interface NetworkMatch {
+  readonly mac: string;
+  /** Whether packets pass between the NIC's network and its replacement. Absent: the NIC keeps its network. */
+  readonly isSame?: Known<boolean> | undefined;
+  /** Another network of the target, which packets of the NIC's network reach. */
+  readonly proposal?: string | undefined;
 }
 
 /** What a guest was seen to send through a NIC, and whether such frames pass between source and target. */
@@ -91,6 +101,8 @@ export interface HostNetworking {
   readonly unread: Readonly<Partial<Record<BridgeMake, string>>>;
   readonly networks: Known<readonly VirtualNetwork[]>;
   readonly devices: Known<readonly HostUplink[]>;
+  /** Set for the target of a VM whose networks have other names there. All lookups take the NIC as it is on the source. */
+  readonly renames?: Renames | undefined;
 }
 
 export type BridgeMake = "linux" | "openvswitch";
@@ -134,10 +146,8 @@ export function pathMtuOf({ mtu, uplinks = [] }: HostBridge): number | undefined
   return sizes.length === 0 ? undefined : Math.min(...sizes);
 }
 
-export function bridgeOfNic(
-  { network, bridge }: { readonly network?: string; readonly bridge?: string },
-  { bridges, networks }: HostNetworking,
-): HostBridge | undefined {
+export function bridgeOfNic(nic: NicSource, { bridges, networks, renames }: HostNetworking): HostBridge | undefined {
+  const { network, bridge } = renamedNic(nic, renames);
   const name =
     network === undefined || !networks.known
       ? bridge
@@ -145,8 +155,8 @@ export function bridgeOfNic(
   return bridges.find((candidate) => candidate.name === name);
 }
 
-export const networkOfNic = ({ network }: VmNic, { networks }: HostNetworking): VirtualNetwork | undefined =>
-  networks.known ? networks.value.find(({ name }) => name === network) : undefined;
+export const networkOfNic = (nic: VmNic, { networks, renames }: HostNetworking): VirtualNetwork | undefined =>
+  networks.known ? networks.value.find(({ name }) => name === renamedNic(nic, renames).network) : undefined;
 
 /**
  * Returns the VLANs that libvirt gives a NIC on this host: those of its definition, else those of its port group or of
@@ -154,8 +164,12 @@ export const networkOfNic = ({ network }: VmNic, { networks }: HostNetworking): 
  */
 export function vlansOn(nic: VmNic, networking: HostNetworking): readonly number[] {
   const network = networkOfNic(nic, networking);
-  const { vlans, portGroup } = nic;
-  if (network === undefined || !takesHostVlans(nic)) return vlans;
+  const { vlans } = nic;
+  const inheritsVlans = takesHostVlans(nic);
+  const { portGroup, network: named } = renamedNic(nic, networking.renames);
+  // A NIC that leaves its libvirt network for a bridge loses the VLANs of that network.
+  if (inheritsVlans && nic.network !== undefined && named === undefined) return [];
+  if (network === undefined || !inheritsVlans) return vlans;
   const group = network.portGroups?.find(({ name, isDefault }) =>
     portGroup === undefined ? isDefault : name === portGroup,
   );

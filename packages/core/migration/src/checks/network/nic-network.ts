@@ -1,9 +1,10 @@
-import { commandLine } from "@trunkline/model";
+import { commandLine, renamedNic } from "@trunkline/model";
 import type { CheckResult, NetworkForward, VirtualNetwork, VmDescription, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { bridgeAttachment, tagsOnCables } from "./nic-bridge.ts";
 import { macvtapAttachment } from "./nic-device.ts";
 import { currentVlans, networkOfNic, vlansOn, withVlans } from "./nic-facts.ts";
+import { isProvenSame } from "./network-mapping.ts";
 
 export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): readonly CheckResult[] {
   const { vm, source, target } = facts;
@@ -93,7 +94,9 @@ const forwardNames: Readonly<Record<NetworkForward, string>> = {
 export function withTargetVlans({ vm, targetNetworking }: MoveFacts): VmDescription {
   const nics = vm.nics.map((nic) => {
     const vlans = vlansOn(nic, targetNetworking);
-    return vlans.length === 0 || nic.vlans.length === 0 ? nic : withVlans(nic, vlans);
+    // The fabric knows the VLANs that a renamed NIC gets.
+    const isRenamed = renamedNic(nic, targetNetworking.renames) !== nic;
+    return isRenamed || vlans.length === 0 || nic.vlans.length === 0 ? nic : withVlans(nic, vlans);
   });
   return { ...vm, nics };
 }
@@ -101,13 +104,15 @@ export function withTargetVlans({ vm, targetNetworking }: MoveFacts): VmDescript
 /** libvirt chooses the VLANs again on the target, and ignores a port group that it does not find (networkAllocatePort). */
 function sameVlans(facts: MoveFacts, nic: VmNic, { name, portGroups = [] }: VirtualNetwork): readonly CheckResult[] {
   const { vm, source, target, sourceNetworking, targetNetworking, vlanProofs } = facts;
-  const { portGroup, mac } = nic;
+  const { portGroup, mac } = renamedNic(nic, facts.renames);
   const subject = [target, name, portGroup ?? []].flat().join("/");
   const fix = `on ${target}: ${commandLine`virsh net-edit ${name}`}; on ${source}, ${commandLine`virsh net-dumpxml ${name}`} shows what it should be`;
   if (portGroup !== undefined && !portGroups.some((group) => group.name === portGroup)) {
     const message = `the libvirt network ${name} on ${target} has no port group ${portGroup}: ${vm.name} would lose the VLAN of this port group`;
     return [{ rule: "network-present", severity: "block", subject, message, fix }];
   }
+  // `network-mapping` judges by packets.
+  if (isProvenSame(facts, nic) && nic.vlans.length <= 1) return [];
   const [before, after] = [currentVlans(nic, sourceNetworking), vlansOn(nic, targetNetworking)];
   if (before === undefined || vlansText(before) === vlansText(after)) return [];
   // A bridge on a VLAN device, or a switch port, may add the tag that libvirt sets on the other host.

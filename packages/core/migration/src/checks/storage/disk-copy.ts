@@ -1,4 +1,4 @@
-import { commandLine, countText } from "@trunkline/model";
+import { commandLine, countText, renamedVm } from "@trunkline/model";
 import type { CheckOutcome, CheckResult, DiskCopy } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import type { DiskRoom, LocalDisk, ImageIdentity } from "./storage-facts.ts";
@@ -23,7 +23,7 @@ export const copiedDisks = (facts: MoveFacts): readonly LocalDisk[] =>
  */
 export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
   copiedDisks(facts).flatMap((disk): readonly DiskCopy[] => {
-    const { target, path, size } = disk;
+    const { target, path, targetPath, size } = disk;
     const { kind } = foundOnTarget(facts, target);
     // A full copy creates its file. An incremental copy needs an image that exists.
     const mayWrite =
@@ -36,6 +36,7 @@ export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
       {
         target,
         path,
+        ...(targetPath === undefined ? {} : { targetPath }),
         ...size.value,
         format,
         ...(kind === "absent" ? { isNewOnTarget: true } : {}),
@@ -94,7 +95,7 @@ const block = (message: string, fix: string): CheckOutcome => ({ severity: "bloc
 
 function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
   const { target, source, vm } = facts;
-  const { path, size, room } = disk;
+  const { targetPath: path = disk.path, size, room } = disk;
   const found = foundOnTarget(facts, disk.target);
   if (found.kind === "unknown")
     return block(
@@ -103,7 +104,7 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
     );
   if (!size.known)
     return block(
-      `${source} does not report the size of ${path}: ${size.why}`,
+      `${source} does not report the size of ${disk.path}: ${size.why}`,
       `on ${source}: ${commandLine`virsh domblkinfo ${vm.name} ${disk.target}`}`,
     );
   if (!room.known)
@@ -112,16 +113,16 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
   if (room.value === null)
     return block(
       `${target} has no running storage pool for ${folder}, so libvirt cannot create ${path} there`,
-      `on ${target}: ${commandLine`virsh pool-define-as NAME dir --target ${folder}`} && virsh pool-start NAME`,
+      `on ${target}: ${commandLine`virsh pool-define-as NAME dir --target ${folder}`} && virsh pool-start NAME; or choose one of its pools with --storage`,
     );
-  const { backing } = vm.disks.find((one) => one.target === disk.target) ?? {};
+  const { backing } = renamedVm(vm, facts.renames).disks.find((one) => one.target === disk.target) ?? {};
   if (backing?.kind === "volume" && backing.pool !== room.value.pool)
     return block(
       `${disk.target} is a volume of the storage pool ${backing.pool}, but on ${target} its folder ${folder} belongs to the pool ${room.value.pool}`,
       `give the pool the same name and folder on both hosts; on ${target}: virsh pool-list`,
     );
   return (
-    placeFor(facts, disk, found, room.value) ?? withHoles(facts, disk, roomIn(facts, path, size.value, room.value))
+    placeFor(facts, disk, found, room.value) ?? withHoles(facts, disk, roomIn(facts, disk.path, size.value, room.value))
   );
 }
 
@@ -156,7 +157,7 @@ export function encryptedDisksCopied(facts: MoveFacts): readonly CheckResult[] {
 /** Blocks a full copy into a file that exists, and an incremental copy without a fitting image that nothing needs. */
 function placeFor(
   { target, storage }: MoveFacts,
-  { path, existing }: LocalDisk,
+  { path: sourcePath, targetPath: path = sourcePath, existing }: LocalDisk,
   found: ImageIdentity,
   { hasFile }: DiskRoom,
 ): CheckOutcome | undefined {

@@ -98,6 +98,8 @@ export interface LocalDisk {
   readonly existing?: TargetImage | undefined;
   readonly target: string;
   readonly path: string;
+  /** Absent: the same as on the source. */
+  readonly targetPath?: string | undefined;
   readonly users: DiskUsers;
   readonly size: Known<{ readonly capacityBytes: number; readonly allocatedBytes: number }>;
   /** Part of `size.allocatedBytes` that takes no room on the source, but is written on the target. Absent: none. */

@@ -1,4 +1,4 @@
-import { commandLine } from "@trunkline/model";
+import { commandLine, renamedVm } from "@trunkline/model";
 import type { CheckResult, CheckRule, DiskBacking, VmDisk } from "@trunkline/model";
 import { foundOnTarget, howToCompare, copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "../facts.ts";
@@ -8,7 +8,7 @@ type DiskOutcome = Pick<CheckResult, "severity" | "message" | "fix"> & { readonl
 
 export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
   const copied = new Set(copiedDisks(facts).map(({ target }) => target));
-  return facts.vm.disks.flatMap((disk): readonly CheckResult[] => {
+  return renamedVm(facts.vm, facts.renames).disks.flatMap((disk): readonly CheckResult[] => {
     if (disk.backing.kind === "empty") return [];
     const subject = `${facts.vm.name}/${disk.target}`;
     const proof = facts.disks.find((candidate) => candidate.target === disk.target);

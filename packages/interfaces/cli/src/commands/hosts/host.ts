@@ -39,10 +39,7 @@ import { noCpuUseText, vmListText, containerTable } from "../../output/vm-text.t
 import { objectAlarms, withAlarms } from "../../access/object-alarms.ts";
 import { paragraphs } from "../../output/lines.ts";
 import type { Lines } from "../../output/lines.ts";
-
-interface SetOptions extends GlobalOptions {
-  readonly migrationAddress: string;
-}
+import { addSetCommand, nameLines, readNames } from "./host-set.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -68,14 +65,7 @@ export function addHostCommands(program: Command): void {
       await show(name, command.optsWithGlobals<GlobalOptions>());
     });
   addAddCommand(host);
-  host
-    .command("set")
-    .argument("<host>", "name of the host")
-    .requiredOption("--migration-address <ip>", "address of the host in the migration network")
-    .description("change an added host")
-    .action(async (name: string, _: unknown, command: Command) => {
-      await set(name, command.optsWithGlobals<SetOptions>());
-    });
+  addSetCommand(host);
   host
     .command("remove")
     .argument("<host>", "name of the host")
@@ -189,11 +179,13 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function show(name: string, options: GlobalOptions): Promise<void> {
-  const { states, profile, alarms } = await withClient(options, { acts: false }, async (access) => {
+  const { names, states, profile, alarms } = await withClient(options, { acts: false }, async (access) => {
     const read = await readHostStates(access);
     const known = hostNamed(read.snapshot.hosts, name);
     return {
       states: read,
+      names:
+        known === undefined || known.manager !== undefined ? undefined : await readNames(access.client, known.name),
       alarms: await objectAlarms(access, [known?.name ?? name]),
       profile:
         known?.reach.kind === "up" && known.manager === undefined ? await profileOf(access.client, known.name) : null,
@@ -212,6 +204,7 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
       vms,
       containers: host.containers,
       profile,
+      names,
       alarms,
     });
     return;
@@ -220,7 +213,14 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
   const equipment = profile === null ? [] : [hostProfileLines(profile, verbose)];
   const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
   printText(
-    withAlarms(paragraphs([[hostText(host, states), ...equipment], ...vmList, ...containerTable([host])]), alarms),
+    withAlarms(
+      paragraphs([
+        [hostText(host, states), ...equipment, ...nameLines(names).map((line) => `  ${line}`)],
+        ...vmList,
+        ...containerTable([host]),
+      ]),
+      alarms,
+    ),
   );
 }
 
@@ -232,16 +232,6 @@ async function profileOf(client: Client, name: HostName): Promise<HostProfile | 
     note(`the equipment of ${name} could not be detected: ${messageOf(error)}`);
     return null;
   }
-}
-
-async function set(name: string, options: SetOptions): Promise<void> {
-  const { migrationAddress } = options;
-  const request = { params: { name: hostName(name) }, body: { address: migrationAddress } };
-  await withClient(options, { acts: true }, async ({ client }) => {
-    await client.call("hosts.migration-address", request, { signal: requestTimeout("long") });
-  });
-  if (options.json === true) printJson({ host: name, migrationAddress });
-  else printText(`the migration address of ${name} is ${migrationAddress}`);
 }
 
 async function remove(name: string, options: GlobalOptions): Promise<void> {

@@ -12,7 +12,7 @@ import type { BatchBody } from "../../follow/follow-batch.ts";
 import { batchPlanText, batchText, countsText } from "../../output/batch-text.ts";
 import { exitCode, note, printJson, printText } from "../../output/print.ts";
 import type { BatchOptionTexts } from "./batch-body.ts";
-import { addMoveOptions } from "./move-options.ts";
+import { addMoveOptions, repeated } from "./move-options.ts";
 import { localTime } from "../../output/units.ts";
 import { whenAwake } from "../../follow/when-awake.ts";
 
@@ -30,7 +30,7 @@ export function addBatchCommands(program: Command): void {
   addMoveOptions(run)
     .argument("[vm=host...]", "VM and its target host; without HOST, the host with the most free capacity")
     .option("--file <file>", "list of migrations as YAML or JSON (trunkline help cli has an example)")
-    .option("--after <vm:vm>", "migrate the first VM after the second; repeatable", collected, [])
+    .option("--after <vm:vm>", "migrate the first VM after the second; repeatable", repeated, [])
     .option(
       "--on-failure <stop|continue>",
       "stop: cancel all waiting migrations; continue: cancel only migrations that depend on the failed one (default: stop)",
@@ -38,7 +38,9 @@ export function addBatchCommands(program: Command): void {
     .option("--dry-run", "show the order and duration only")
     .option("--no-wait", "return immediately; the controller continues")
     .action(async (moves: readonly string[], _: unknown, command: Command) => {
-      await runBatch(moves, command.optsWithGlobals<RunOptions>());
+      const options = command.optsWithGlobals<RunOptions>();
+      const { batchBody } = await import("./batch-body.ts");
+      await runBatch(batchBody(moves, options), options);
     });
   batch
     .command("list")
@@ -63,16 +65,12 @@ export function addBatchCommands(program: Command): void {
     });
 }
 
-const collected = (text: string, before: readonly string[]): readonly string[] => [...before, text];
-
 function idOf(text: string): BatchId {
   if (/^[0-9a-f-]{36}$/i.test(text)) return batchId(text.toLowerCase());
   throw new TrunklineError("batch.unknown", `there is no batch ${text}`);
 }
 
-async function runBatch(moves: readonly string[], options: RunOptions): Promise<void> {
-  const { batchBody } = await import("./batch-body.ts");
-  const body = batchBody(moves, options);
+export async function runBatch(body: BatchBody, options: Omit<RunOptions, "after">): Promise<void> {
   const isJson = options.json === true;
   if (options.dryRun === true) {
     const plan = await withClient(options, { acts: false }, async ({ client }) => await preview(client, body));

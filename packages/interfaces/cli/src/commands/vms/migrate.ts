@@ -31,7 +31,7 @@ export function addMigrateCommand(parent: Command): void {
   const migrate = parent
     .command("migrate")
     .description("migrate a running VM to another host")
-    .argument("<vm>", "name or UUID")
+    .argument("<vm...>", "name or UUID; several VMs are planned as a batch")
     .option("--to <host>", "target host (default: the best one)")
     .option("--dry-run", "check and predict only")
     .option(
@@ -40,9 +40,10 @@ export function addMigrateCommand(parent: Command): void {
     )
     .option("--wait", "wait for the end (the default)")
     .option("--no-wait", "return as soon as the migration is queued");
-  addMoveOptions(migrate).action(async (vm: string, _: unknown, command: Command) => {
+  addMoveOptions(migrate).action(async (vms: readonly [string, ...string[]], _: unknown, command: Command) => {
     const options = command.optsWithGlobals<MigrateOptions>();
-    const input = inputOf(vm, options);
+    if (vms.length > 1) return await migrateSeveral(vms, options);
+    const input = inputOf(vms[0], options);
     const printer = progressPrinter({ verbose: options.verbose === true });
     const interrupt = interruptSignal(() => {
       note("cancelling; interrupt again to exit immediately (the next command then finishes or undoes the migration)");
@@ -60,6 +61,13 @@ export function addMigrateCommand(parent: Command): void {
       interrupt.release();
     }
   });
+}
+
+async function migrateSeveral(vms: readonly string[], options: MigrateOptions): Promise<void> {
+  if (options.queue === true) throw new TrunklineError("usage.invalid", "--queue works only with one VM");
+  const target = options.to === undefined ? undefined : hostName(options.to);
+  const { runBatch } = await import("./batch.ts");
+  await runBatch({ moves: vms.map((vm) => ({ vm, target })), ...moveOptionsOf(options) }, options);
 }
 
 async function preview(client: Client, input: MoveSpec): Promise<MovePreview> {

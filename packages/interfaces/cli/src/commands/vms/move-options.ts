@@ -15,6 +15,8 @@ export interface MoveOptionTexts {
   readonly deadline?: string;
   readonly tls?: string;
   readonly copyStorage?: string;
+  readonly network?: readonly string[];
+  readonly storage?: readonly string[];
   readonly priority?: string;
   readonly accept?: readonly string[];
   readonly allowOffline?: boolean;
@@ -46,9 +48,19 @@ export function addMoveOptions(command: Command): Command {
     .option(
       "--accept <check>",
       "migrate although this check blocks, if it can be accepted; repeatable (trunkline help checks)",
-      (rule: string, others?: readonly string[]) => [...(others ?? []), rule],
+      repeated,
     )
     .option("--copy-storage <full|incremental>", "copy disks that are not on shared storage")
+    .option(
+      "--network <old=new>",
+      "use another bridge, libvirt network or NETWORK/PORTGROUP on the target; repeatable",
+      repeated,
+    )
+    .option(
+      "--storage <place>",
+      "copy the disks into this pool or folder of the target; DISK=PLACE for one disk; repeatable",
+      repeated,
+    )
     .option("--allow-offline", "if the VM is off, move its definition and files");
 }
 
@@ -67,6 +79,8 @@ export function moveOptionsOf(options: MoveOptionTexts): MoveOptions {
     ...(options.allowPostcopy === true ? { allowPostCopy: true } : {}),
     accept: options.accept,
     allowOffline: options.allowOffline,
+    networks: options.network?.map(networkOf),
+    storage: options.storage?.map(placeOf),
     priority: wholeNumber("--priority", options.priority ?? "0"),
     maxRateBps,
     maxDowntimeMs,
@@ -77,6 +91,21 @@ export function moveOptionsOf(options: MoveOptionTexts): MoveOptions {
     tls,
     ...(options.copyStorage === undefined ? {} : { copyStorage: storageCopyOf(options.copyStorage) }),
   };
+}
+
+export const repeated = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+
+function networkOf(text: string): { readonly from: string; readonly to: string } {
+  const [, from, to] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (from !== undefined && to !== undefined) return { from, to };
+  throw new TrunklineError("usage.invalid", `--network ${text} is not OLD=NEW, such as br0=br-lan`);
+}
+
+/** A folder may contain an equals sign. */
+function placeOf(text: string): { readonly disk?: string; readonly to: string } {
+  const [, disk, to = text] = /^([^=/]*)=(.*)$/.exec(text) ?? [];
+  if (disk !== "" && to !== "") return { disk, to };
+  throw new TrunklineError("usage.invalid", `--storage ${text} is neither PLACE nor DISK=PLACE, such as vda=fast`);
 }
 
 function storageCopyOf(text: string): StorageCopy {

@@ -26,11 +26,12 @@ export async function copyImage(
   target: DefinitionEnd,
   path: string,
   signal: AbortSignal,
+  targetPath = path,
 ): Promise<void> {
   const before = await inspectImage(source, path, signal);
   if (before.hasBacking)
     throw new TrunklineError("host.failed", `${path} is layered on another image, so it cannot be copied alone`);
-  const to = await inspectImage(target, path, signal);
+  const to = await inspectImage(target, targetPath, signal);
   await copyParts(source, before, target, to, signal);
   const after = await inspectImage(source, path, signal);
   if (after.changedAt !== before.changedAt || after.fileBytes !== before.fileBytes)

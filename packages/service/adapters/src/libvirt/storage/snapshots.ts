@@ -14,6 +14,7 @@ import type { HostName, VmId } from "@trunkline/model";
 import type { ReadSnapshot } from "@trunkline/ports";
 import { remoteCodeOf } from "../errors.ts";
 import { parentsFirst } from "./parents-first.ts";
+import { namedPartsOf, renamedXml } from "../renamed-xml.ts";
 
 /** Everything that libvirt reports only with VIR_DOMAIN_XML_SECURE: console passwords, and cookies of network disks. */
 const secrets = /(?<=<graphics type='([^']*)'[^>]* passwd=')[^']*|(?<=<cookie name='([^']*)'>)[^<]*/g;
@@ -40,6 +41,7 @@ export async function snapshotsOf(
     const described = parseSnapshot(xml);
     return {
       ...described,
+      uses: namedPartsOf(xml),
       isCurrent: described.name === current,
       xml: xml.replaceAll(secrets, mask),
       passwords: xml.match(secrets) ?? [],
@@ -90,7 +92,8 @@ export async function restoreSnapshot(
   const dom = domByUuid(vm);
   const passwords = snapshot.passwords ?? (await currentPasswords(connection, vm, snapshot.xml, signal));
   let at = -1;
-  const xml = snapshot.xml.replaceAll(secrets, () => passwords[(at += 1)] ?? "");
+  const unmasked = snapshot.xml.replaceAll(secrets, () => passwords[(at += 1)] ?? "");
+  const xml = (snapshot.renames ?? []).reduce((text, renames) => renamedXml(text, renames), unmasked);
   const flags = snapshotFlags.redefine | (snapshot.isCurrent ? snapshotFlags.current : 0);
   await connection.call("domainSnapshotCreateXml", { dom, xml, flags }, { signal });
 }

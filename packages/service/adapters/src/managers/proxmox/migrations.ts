@@ -40,6 +40,7 @@ export class ProxmoxMigrations implements ManagerMigrations {
         target: move.target,
         online: 1,
         ...(move.copiesDisks === true && { "with-local-disks": 1 }),
+        ...(move.targetStorage !== undefined && { targetstorage: move.targetStorage }),
         ...(rateBps !== undefined && { bwlimit: Math.max(1, Math.floor(rateBps / 8 / 1024)) }),
         ...(keepsConnections && { "with-conntrack-state": 1 }),
       };

@@ -78,8 +78,14 @@ function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly Precheck
   };
   // Allowed nodes are in this list too, with no reasons.
   const reasons = answer.not_allowed_nodes?.[target];
-  add(reasons?.unavailable_storages, (list) =>
-    block(`${target} lacks the storage ${list}`, `enable ${list} for ${target}`),
+  // Proxmox VE does not know here that the local disks get another storage.
+  const isReplaced = (storage: string): boolean =>
+    move.targetStorage !== undefined &&
+    answer.local_disks?.some(({ volid }) => volid.startsWith(`${storage}:`)) === true;
+  const lacking = reasons?.unavailable_storages ?? [];
+  add(
+    lacking.filter((storage) => !isReplaced(storage)),
+    (list) => block(`${target} lacks the storage ${list}`, `enable ${list} for ${target}`),
   );
   add(reasons?.["unavailable-resources"], (list) =>
     block(`${target} lacks the mapped device ${list}`, `add ${target} to the resource mapping`),
@@ -90,7 +96,7 @@ function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly Precheck
       block(`the HA manager keeps the VM away from ${target}: ${list}`, "choose another host, or change the HA rule"),
   );
   const isRefused = Object.keys(defined(reasons ?? {})).length > 0 || answer.allowed_nodes?.includes(target) === false;
-  if (verdicts.length === 0 && isRefused)
+  if (verdicts.length === 0 && isRefused && !(lacking.length > 0 && Object.keys(defined(reasons ?? {})).length === 1))
     verdicts.push(
       block(`Proxmox VE does not allow ${target} for this VM`, "Proxmox's own dialog Migrate shows the reason"),
     );

@@ -1,5 +1,7 @@
 /** Checks whether a host sees the disks of a VM's stored definition, even if the VM's own host does not answer. */
+import { basename } from "node:path";
 import type { DiskProof, LayerProof, ImageIdentity } from "@trunkline/migration";
+import { renamedDisk, renamedImage } from "@trunkline/model";
 import type {
   FolderProof,
   HostName,
@@ -7,13 +9,14 @@ import type {
   BackedUpDisk,
   BackedUpImage,
   BackedUpVm,
+  Renames,
   VmDisk,
 } from "@trunkline/model";
 import type { Definitions, HostFiles, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "./disk-identity.ts";
 import { folderOf, identifyFiles } from "./identify-files.ts";
 import { compare, openedDifferently } from "./disk-place.ts";
-import { openedBy } from "./disk-proofs.ts";
+import { openedBy, withRecordedChain } from "./disk-proofs.ts";
 
 export interface BackupDiskQuestion {
   readonly world: Pick<World, "files">;
@@ -26,6 +29,7 @@ export async function proveBackedUpDisks(
   vm: BackedUpVm,
   target: HostName,
   signal: AbortSignal,
+  renames?: Renames,
 ): Promise<readonly DiskProof[]> {
   const [changes, proofs] = await Promise.all([definitions.diskChanges(), definitions.folderProofs()]);
   const change = changes.find((one) => one.vm === vm.vm);
@@ -35,8 +39,10 @@ export async function proveBackedUpDisks(
       const kept = vm.disks?.find((one) => one.target === disk.target);
       const uncertainty = change?.why ?? kept?.doubt;
       const [opened, layers] = await Promise.all([
-        openedBy(files, disk, signal),
-        layersOn(files, { vm, target, disk, kept, proofs }, signal),
+        openedBy(files, renamedDisk(disk, renames), signal),
+        layersOn(files, { vm, target, disk, kept, proofs, renames }, signal).then(
+          async (found) => await withRecordedChain(files, { disk, renames }, found, signal),
+        ),
       ]);
       const [own, ...below] = layers;
       return {
@@ -56,12 +62,13 @@ interface BackedUpLayers {
   readonly target: HostName;
   readonly disk: VmDisk;
   readonly kept: BackedUpDisk | undefined;
+  readonly renames: Renames | undefined;
   readonly proofs: readonly FolderProof[];
 }
 
 async function layersOn(
   files: HostFiles | undefined,
-  { vm, target, disk, kept, proofs }: BackedUpLayers,
+  { vm, target, disk, kept, proofs, renames }: BackedUpLayers,
   signal: AbortSignal,
 ): Promise<readonly LayerProof[]> {
   if (kept === undefined)
@@ -73,28 +80,29 @@ async function layersOn(
     ];
   return await Promise.all(
     kept.images.map(async (image): Promise<LayerProof> => ({
-      image: nameOf(image.backing),
-      found: await foundOn(files, { image, proofs, hosts: [vm.host, target] }, signal),
+      image: nameOf(renamedImage(image.backing, renames)),
+      found: await foundOn(files, { image, proofs, renames, hosts: [vm.host, target] }, signal),
     })),
   );
 }
 
 interface ImageQuestion {
   readonly image: BackedUpImage;
+  readonly renames: Renames | undefined;
   readonly hosts: readonly [source: HostName, target: HostName];
   readonly proofs: readonly FolderProof[];
 }
 
 async function foundOn(
   files: HostFiles | undefined,
-  { image, hosts, proofs }: ImageQuestion,
+  { image, hosts, proofs, renames }: ImageQuestion,
   signal: AbortSignal,
 ): Promise<ImageIdentity> {
   const { backing, path } = image;
   const [source, target] = hosts;
   if (backing.kind === "empty") return { kind: "same", by: "" };
   if (source === target) return await foundOnOwnHost(files, image, signal);
-  const place = await pathOf(files, backing, signal);
+  const place = await pathOf(files, renamedImage(backing, renames), signal);
   if (place === undefined) return { kind: "same", by: "" };
   if (typeof place !== "string") {
     if (place.place.kind === "absent") return place.place;
@@ -103,7 +111,10 @@ async function foundOn(
   }
   const [file, folder] = await identifyFiles(files, [place, folderOf(place)], signal);
   if (file === undefined || folder === undefined) return { kind: "unknown", why: `${target} was not queried` };
-  const proof = path === place ? proofs.find((one) => isOf(one, folderOf(place), hosts)) : undefined;
+  const proof =
+    path !== undefined && basename(path) === basename(place)
+      ? proofs.find((one) => covers(one, source, path) && covers(one, target, place))
+      : undefined;
   const folderOn = (name: HostName): ImageObservation | undefined =>
     proof?.hosts.find(({ host }) => host === name)?.observation;
   return compareWithBackup(
@@ -128,8 +139,8 @@ async function foundOnOwnHost(
     : { kind: "same", by: "" };
 }
 
-const isOf = ({ folder, hosts }: FolderProof, wanted: string, names: readonly HostName[]): boolean =>
-  folder === wanted && names.every((name) => hosts.some(({ host }) => host === name));
+const covers = (proof: FolderProof, name: HostName, path: string): boolean =>
+  proof.hosts.some(({ host, folder = proof.folder }) => host === name && folder === folderOf(path));
 
 interface ProvenFolder extends Pick<FolderProof, "provenAt" | "hasEqualInodes"> {
   readonly source: ImageObservation | undefined;

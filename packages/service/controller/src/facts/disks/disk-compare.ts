@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import type { ImageIdentity } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { DiskBacking, ImageObservation, ImagePlace } from "@trunkline/model";
@@ -71,10 +72,10 @@ async function byMarker(
   signal: AbortSignal,
 ): Promise<ImageIdentity> {
   const uncertainty = (why: string): ImageIdentity => ({ kind: "unknown", why });
-  if (path !== pathThere) return uncertainty("the path differs between the hosts");
-  const links = await Promise.all([source, target].map(async (files) => await files.isSymlink(path, signal)));
+  if (basename(path) !== basename(pathThere)) return uncertainty("the path differs between the hosts");
+  const links = await Promise.all([source.isSymlink(path, signal), target.isSymlink(pathThere, signal)]);
   if (links.some((isLink) => isLink !== false)) return uncertainty("the path is a symbolic link");
-  const isOne = await isOneFolder([source, target], folderOf(path), signal);
+  const isOne = await isOneFolder([source, folderOf(path)], [target, folderOf(pathThere)], signal);
   if (isOne === undefined) return uncertainty("the hosts may share the folder, but a test file could not be written");
   if (isOne) return { kind: "same", by: "a test file of one host was visible on the other" };
   const isOneInode = there.kind === "file" && here.kind === "file" && there.inode === here.inode;

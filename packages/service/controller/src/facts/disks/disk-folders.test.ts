@@ -1,4 +1,4 @@
-import { hostName } from "@trunkline/model";
+import { hostName, noHosts } from "@trunkline/model";
 import type { FolderProof, HostName, BackedUpVm } from "@trunkline/model";
 import type { Definitions, HostFiles } from "@trunkline/ports";
 import { expect, it } from "vitest";
@@ -33,7 +33,7 @@ it("a shared folder is tested once for all hosts, again when another host answer
   } as unknown as Definitions;
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, timestamp: () => `${nowMs}` };
-  const folders = new SharedFolders({ files: filesOn, clock } as never, store);
+  const folders = new SharedFolders({ files: filesOn, clock, inventory: noHosts } as never, store);
   const [folder] = await filesOn(kvm1).identify(["/vms"], never);
   const image = { backing: { kind: "file", path: "/vms/a" }, path: "/vms/a", folder };
   folders.note({ host: kvm1, disks: [{ target: "vda", images: [image] }] } as unknown as BackedUpVm);

@@ -2,6 +2,7 @@
  * Tests which disk folders are shared by several hosts, if their mounts do not show it. The results are stored because the test cannot be repeated after a
  * host has failed.
  */
+import { namesOfHost, translatedPath } from "@trunkline/model";
 import type { FolderOnHost, FolderProof, HostName, ImageObservation, BackedUpVm } from "@trunkline/model";
 import type { Definitions, HostFiles, World } from "@trunkline/ports";
 import { isSameMount } from "./backed-up-disks.ts";
@@ -19,17 +20,21 @@ const limits = {
 interface FolderEnd {
   readonly host: HostName;
   readonly files: HostFiles;
+  /** The host's own name for the folder. Absent: that of the first host. */
+  readonly folder?: string | undefined;
 }
 
 export class SharedFolders {
-  readonly #world: Pick<World, "files" | "clock">;
+  readonly #world: Pick<World, "files" | "clock" | "inventory">;
   readonly #store: Definitions;
   readonly #folders = new Map<string, { readonly host: HostName; readonly folder: string }>();
   readonly #tried = new Map<string, { readonly atMs: number; readonly hosts: ReadonlySet<HostName> }>();
 
   readonly #observed = new Map<string, { readonly atMs: number; readonly observation: ImageObservation | undefined }>();
 
-  constructor(world: Pick<World, "files" | "clock">, store: Definitions) {
+  #testedNames = "";
+
+  constructor(world: Pick<World, "files" | "clock" | "inventory">, store: Definitions) {
     this.#world = world;
     this.#store = store;
   }
@@ -51,8 +56,18 @@ export class SharedFolders {
     return observation;
   };
 
+  #nameOn(other: HostName, host: HostName, folder: string): string | undefined {
+    const { inventory } = this.#world;
+    return other === host
+      ? undefined
+      : translatedPath(folder, namesOfHost(inventory, host), namesOfHost(inventory, other));
+  }
+
   async round(up: ReadonlySet<HostName>, signal: AbortSignal): Promise<void> {
     const nowMs = this.#world.clock.nowMs();
+    const names = JSON.stringify(this.#world.inventory.hosts.map((host) => host.names?.storage).filter(Boolean));
+    if (names !== this.#testedNames) this.#tried.clear();
+    this.#testedNames = names;
     const due = [...this.#folders].filter(([key, { host }]) => {
       const tried = this.#tried.get(key);
       const isNew = tried === undefined || [...up].some((name) => !tried.hosts.has(name));
@@ -64,7 +79,7 @@ export class SharedFolders {
       if (signal.aborted) return;
       const ends = [host, ...[...up].filter((name) => name !== host)].flatMap((name): readonly FolderEnd[] => {
         const files = this.#world.files(name);
-        return files === undefined ? [] : [{ host: name, files }];
+        return files === undefined ? [] : [{ host: name, files, folder: this.#nameOn(name, host, folder) }];
       });
       const proof = await proveFolder(ends, folder, this.#world.clock.timestamp(), signal, this.#observe);
       const before = proofs.find((one) => one.folder === folder && one.hosts[0].host === host);
@@ -94,7 +109,7 @@ export async function proveFolder(
 ): Promise<FolderProof | undefined> {
   const observed = await Promise.all(
     ends.map(async (end) => {
-      const observation = await observe(end, folder, signal);
+      const observation = await observe(end, end.folder ?? folder, signal);
       return observation === undefined ? [] : [{ ...end, observation }];
     }),
   );
@@ -104,9 +119,8 @@ export async function proveFolder(
   if (readers.length === 0) return undefined;
   try {
     const search = await findMarker(
-      writer.files,
-      readers.map(({ files }) => files),
-      folder,
+      [writer.files, folder],
+      readers.map((reader) => [reader.files, reader.folder ?? folder]),
       signal,
     );
     const found = readers.filter((_, at) => search?.readers[at]?.isFound === true);
@@ -124,7 +138,7 @@ export async function proveFolder(
   }
 }
 
-const onHost = ({ host, observation }: FolderOnHost): FolderOnHost => ({ host, observation });
+const onHost = ({ host, folder, observation }: FolderOnHost): FolderOnHost => ({ host, folder, observation });
 
 function withSilent(proof: FolderProof, before: FolderProof | undefined, up: ReadonlySet<HostName>): FolderProof {
   const [writer] = proof.hosts;

@@ -1,9 +1,11 @@
+import { normalize } from "node:path";
 import { known, unknown } from "@trunkline/migration";
 import type { DiskProof, Known, LayerProof } from "@trunkline/migration";
-import type { VmDisk } from "@trunkline/model";
+import { renamedDisk, renamedImage } from "@trunkline/model";
+import type { Renames, VmDisk } from "@trunkline/model";
 import type { HostFiles } from "@trunkline/ports";
 import { compareBackings } from "./disk-compare.ts";
-import { nameOf } from "./disk-identity.ts";
+import { nameOf, pathOf } from "./disk-identity.ts";
 import { iscsiUriOf, isCephImage } from "./network-disks.ts";
 import { noShell } from "@trunkline/ports";
 
@@ -12,17 +14,45 @@ export async function tryDisk(
   target: HostFiles | undefined,
   disk: VmDisk,
   signal: AbortSignal,
+  renames?: Renames,
 ): Promise<DiskProof> {
   const isWritten = disk.device !== "cdrom" && !disk.isReadOnly;
   const layers = [disk.backing, ...(disk.backingChain ?? [])];
   const [opened, ...proofs] = await Promise.all([
-    openedBy(target, disk, signal),
+    openedBy(target, renamedDisk(disk, renames), signal),
     ...layers.map(async (backing, at): Promise<LayerProof> => ({
-      image: nameOf(backing),
-      found: await compareBackings([source, backing], [target, backing], isWritten && at === 0, signal),
+      image: nameOf(renamedImage(backing, renames)),
+      found: await compareBackings(
+        [source, backing],
+        [target, renamedImage(backing, renames)],
+        isWritten && at === 0,
+        signal,
+      ),
     })),
   ]);
-  return { target: disk.target, ...opened, layers: proofs };
+  return { target: disk.target, ...opened, layers: await withRecordedChain(target, { disk, renames }, proofs, signal) };
+}
+
+/** An image contains the path of its backing file. This path is not renamed, so it must lead to the same file on the target. */
+export async function withRecordedChain(
+  files: HostFiles | undefined,
+  { disk, renames }: { readonly disk: VmDisk; readonly renames: Renames | undefined },
+  layers: readonly LayerProof[],
+  signal: AbortSignal,
+): Promise<readonly LayerProof[]> {
+  const renamed = renamedDisk(disk, renames);
+  if (renamed === disk || layers.length < 2) return layers;
+  const path = await pathOf(files, renamed.backing, signal);
+  const read =
+    (typeof path === "string" ? await files?.readImage(path, disk.format, signal) : undefined) ??
+    unknown("it has no path there");
+  const recorded = read.known ? read.value.backingChain.map((image) => normalize(nameOf(image))) : [];
+  const by = read.known
+    ? `the image itself names ${recorded.join(", ") || "no backing file"}`
+    : `the backing files that the image itself names cannot be opened there: ${read.why}`;
+  return layers.map((layer, at) =>
+    at === 0 || recorded[at - 1] === normalize(layer.image) ? layer : { ...layer, found: { kind: "absent", by } },
+  );
 }
 
 /** Opens the disk on the target, while the source may write to it. */

@@ -1,7 +1,17 @@
-import { dirname } from "node:path";
-import { known, unknown } from "@trunkline/migration";
+import { basename, dirname, join } from "node:path";
+import { known, placeOfDisk, unknown } from "@trunkline/migration";
 import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline/migration";
-import type { HostName, MoveRequest, StorageCopy, VmDescription, VmDisk, VmId } from "@trunkline/model";
+import { namesOfHost, renameOfImage, renamedDisk, translatedPath } from "@trunkline/model";
+import type {
+  DiskCopy,
+  HostName,
+  MoveRequest,
+  Renames,
+  StorageCopy,
+  VmDescription,
+  VmDisk,
+  VmId,
+} from "@trunkline/model";
 import type { DiskRecords, DiskSize, HostFiles, JournalDiskMove, StorageRoom, World } from "@trunkline/ports";
 import { pathOf } from "./disk-identity.ts";
 import { readDiskSizes } from "./stalled-storage.ts";
@@ -19,6 +29,7 @@ export interface DiskQuestion {
   readonly records: StoredDisks;
   readonly copy: StorageCopy;
   readonly vm: VmDescription;
+  readonly renames?: Renames | undefined;
   readonly source: HostName;
   readonly target: HostName;
   readonly alongside: readonly MoveRequest[];
@@ -28,7 +39,7 @@ export interface DiskQuestion {
 
 export async function inspectDisks(
   world: World,
-  { copy, vm, source, target, alongside, records, isLive = false }: DiskQuestion,
+  { copy, vm, renames, source, target, alongside, records, isLive = false }: DiskQuestion,
   signal: AbortSignal,
 ): Promise<StorageFacts> {
   const files = await filesOf(world.files(source), vm, signal);
@@ -44,18 +55,26 @@ export async function inspectDisks(
   const overwritten = { vm: vm.id, source, target, isLive, leftovers, survey: neededImages(world) };
   const disks = files.map(async ({ disk, ...file }): Promise<LocalDisk> => {
     const size = sizes.known ? sizes.value?.find((one) => one.target === file.target) : undefined;
+    const targetPath = renameOfImage(disk.backing, renames)?.path;
     const isMapped = isLive && disk.format === "qcow2";
     const [room, users, share, existing] = await Promise.all([
-      tryRead(roomOn(world, target, file.path, signal)),
+      tryRead(roomOn(world, target, targetPath ?? file.path, signal)),
       otherUsersOf(world, { id: vm.id, host: source, path: file.path }, signal),
       isMapped ? world.files(source)?.mappedShare(file.path, signal) : undefined,
-      copy === "incremental" ? readTargetImage(world, { ...overwritten, disk, path: file.path }, signal) : undefined,
+      copy === "incremental"
+        ? readTargetImage(
+            world,
+            { ...overwritten, disk: renamedDisk(disk, renames), path: file.path, targetPath },
+            signal,
+          )
+        : undefined,
     ]);
     // QEMU copies all clusters that a qcow2 image maps, even if the file has holes there.
     const mappedBytes = share?.known === true ? Math.ceil(share.value * (size?.capacityBytes ?? 0)) : 0;
     const holeBytes = Math.max(0, mappedBytes - (size?.allocatedBytes ?? 0));
     return {
       ...file,
+      targetPath,
       ...(holeBytes === 0 ? {} : { holeBytes }),
       size:
         size === undefined
@@ -139,19 +158,27 @@ export async function arrivingOn(
   return (await Promise.all(disks)).flat();
 }
 
+/** Returns the copy with the path of its new file. */
+export const onTarget = (disk: DiskCopy): DiskCopy => ({ ...disk, path: disk.targetPath ?? disk.path });
+
 /** A move that is still being checked has no plan and may copy all its files. */
 async function plannedDisks(
   world: World,
-  { vm, source, plan, copyStorage = "full" }: MoveRequest,
+  { vm, source, target: host, plan, storage = [], copyStorage = "full" }: MoveRequest,
   signal: AbortSignal,
 ): Promise<readonly { readonly path: string; readonly allocatedBytes: number }[]> {
-  if (plan !== undefined) return plan.disks ?? [];
+  if (plan !== undefined) return (plan.disks ?? []).map(onTarget);
   const described = await world.hypervisor(source).describeVm(vm, signal);
   if (described === undefined) return [];
   const files = await filesOf(world.files(source), described, signal);
   const targets = files.map(({ target }) => target);
   const sizes = await readDiskSizes(world, { host: source, vm: described, targets }, signal);
-  return files.flatMap(({ target, path }) => {
+  const pools = storage.length === 0 ? [] : await world.hypervisor(host).storagePools?.(signal, "none");
+  return files.flatMap(({ target, path: own }) => {
+    const place = placeOfDisk(storage, target);
+    const folder = pools?.find(({ name }) => name === place)?.path ?? place;
+    const remembered = translatedPath(own, namesOfHost(world.inventory, source), namesOfHost(world.inventory, host));
+    const path = folder === undefined ? (remembered ?? own) : join(folder, basename(own));
     const size = sizes?.find((one) => one.target === target);
     return size === undefined ? [] : [{ path, allocatedBytes: sent(copyStorage, size).allocatedBytes }];
   });

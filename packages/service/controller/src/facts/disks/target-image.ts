@@ -14,6 +14,8 @@ export interface TargetImageQuestion {
   readonly vm: VmId;
   readonly disk: Pick<VmDisk, "format" | "backingChain">;
   readonly path: string;
+  /** Default: the same as on the source. */
+  readonly targetPath?: string | undefined;
   readonly source: HostName;
   readonly target: HostName;
   readonly isLive: boolean;
@@ -24,20 +26,20 @@ export interface TargetImageQuestion {
 /** @returns undefined if the target has no such file. */
 export async function readTargetImage(
   world: World,
-  { vm, disk, path, source, target, isLive, leftovers, survey }: TargetImageQuestion,
+  { vm, disk, path, targetPath = path, source, target, isLive, leftovers, survey }: TargetImageQuestion,
   signal: AbortSignal,
 ): Promise<TargetImage | undefined> {
   const files = world.files(target);
-  const [seen] = await identifyFiles(files, [path], signal);
+  const [seen] = await identifyFiles(files, [targetPath], signal);
   if (seen?.place.kind === "absent") return undefined;
   const leftover = leftovers.find(
     (file) => file.vm === vm && file.host === target && isUnchangedFile(file.image?.place, seen?.place),
   );
   const [needs, own = unknown(noShell), existing = unknown(noShell)] = await Promise.all([
-    readFileNeeds(world, { host: target, path, writtenFor: vm }, signal, survey),
+    readFileNeeds(world, { host: target, path: targetPath, writtenFor: vm }, signal, survey),
     world.files(source)?.imageLayout(path, disk.format, signal),
     // The guest may have written any header to a raw leftover.
-    files?.imageLayout(path, leftover?.format, signal),
+    files?.imageLayout(targetPath, leftover?.format, signal),
   ]);
   // A definition may name another backing file than the header of the image.
   const [named] = disk.backingChain ?? [];

@@ -108,7 +108,12 @@ const framesOf = (from: NicEnd, { tag, bytes }: FrameKind): readonly TestFrame[]
     .filter(({ vlan }, _at, [first]) => vlan === first?.vlan)
     .flatMap((uplink) => sendersOf(uplink, from.networking))
     .filter(({ isStandby }) => !isStandby)
-    .map(({ device, tags }) => ({ device, tags, bytes, mac: macOf(`guests of ${from.host}`, { device, tags: [] }) }));
+    .map(({ device, tags }) => ({
+      device,
+      tags,
+      bytes,
+      mac: macOf(from.sender ?? `guests of ${from.host}`, { device, tags: [] }),
+    }));
 
 function resultOf([from, to]: Ends, kind: FrameKind, arrivals: readonly Arrival[]): Known<boolean> {
   const uplinks = uplinksFor(to, kind.tag);

@@ -1,6 +1,6 @@
 import { unknown } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
-import type { HostName, VmDescription } from "@trunkline/model";
+import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../../network/host-bridges.ts";
@@ -9,7 +9,13 @@ import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
 export type NicFacts = Pick<
   MoveFacts,
-  "sourceNetworking" | "targetNetworking" | "vlanProofs" | "guestTraffic" | "bridgePaths" | "sourceFilters"
+  | "sourceNetworking"
+  | "targetNetworking"
+  | "vlanProofs"
+  | "guestTraffic"
+  | "bridgePaths"
+  | "sourceFilters"
+  | "networkMatches"
 >;
 
 export interface NicQuestion {
@@ -17,6 +23,7 @@ export interface NicQuestion {
   readonly source: HostName;
   readonly target: HostName;
   readonly reading: StartedReading;
+  readonly renames?: Renames | Promise<Renames | undefined> | undefined;
   readonly vlanProofs?: VlanProofCache;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
@@ -27,10 +34,12 @@ export interface NicQuestion {
 
 export async function inspectNics(world: InformedWorld, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
   const { source, target, reading, sourceIsSilent } = question;
-  const [sourceNetworking, targetNetworking] = await Promise.all([
+  const [sourceNetworking, ofTarget, renames] = await Promise.all([
     sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : { ...unreadNetworking(sourceIsSilent), ...world.knowledge.bridges.get(source) },
     networkingOf(world, target, reading, signal),
+    question.renames,
   ]);
+  const targetNetworking = renames === undefined ? ofTarget : { ...ofTarget, renames };
   const both = { sourceNetworking, targetNetworking };
   const asked = { ...question, ...both, vm: await question.vm };
   const { vlanProofs: proofCache, isPlanned } = question;
@@ -39,6 +48,7 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
     return {
       ...both,
       vlanProofs: proofCache.provenAt(asked),
+      networkMatches: await proofCache.matches.find(asked, proofCache.provenAt(asked), signal),
       bridgePaths: await readBridgePaths(world, asked, signal),
     };
   const proofs = isPlanned === true ? proofCache.recall(asked, signal) : proofCache.prove(asked, signal);
@@ -52,7 +62,8 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
     readBridgePaths(world, asked, signal),
     readSourceFilters(world, source, asked.vm, signal),
   ]);
-  return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters };
+  const networkMatches = await proofCache.matches.find(asked, vlanProofs, signal);
+  return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters, networkMatches };
 }
 
 /** Leaves out the guest's traffic and the source's filters, which a restart after a failure of the source cannot read. */

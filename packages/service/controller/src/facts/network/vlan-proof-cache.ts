@@ -4,6 +4,7 @@
  */
 import { isConclusive } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
+import { networkNameOf, renamedNic } from "@trunkline/model";
 import type { VmNic } from "@trunkline/model";
 import { Knowledge } from "../../knowledge/knowledge.ts";
 import type { PacketTest } from "../../knowledge/knowledge.ts";
@@ -13,6 +14,7 @@ import { forwardingUplinks, isConnected, placeOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
 import { nicsToTry, tryNics } from "./vlan-proof.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
+import { NetworkMatches } from "./network-matches.ts";
 
 const limits = {
   /** Maximum age of a successful test for plans. */
@@ -27,6 +29,7 @@ const limits = {
 
 export class VlanProofCache {
   readonly guestTraffic: GuestTrafficTests;
+  readonly matches: NetworkMatches;
   readonly #world: ProofWorld;
   readonly #gaps: Map<string, PacketTest>;
   readonly #remembered: Map<string, PacketTest>;
@@ -38,6 +41,7 @@ export class VlanProofCache {
     this.#gaps = packetTests.gaps;
     this.#world = world;
     this.guestTraffic = new GuestTrafficTests(world);
+    this.matches = new NetworkMatches(world);
   }
 
   /** Always sends packets. */
@@ -72,7 +76,10 @@ export class VlanProofCache {
     return vm.nics.flatMap((nic) => {
       const there = placeOf(nic, target, targetNetworking);
       if (nic.isLinkDown === true) return [];
-      const endings = [attachmentText(target, nic), ...(there?.known === true ? [placeText(target, there.value)] : [])];
+      const endings = [
+        attachmentText(target, nic),
+        ...(there?.known === true ? [placeText(target, there.value)] : []),
+      ].map((ending) => ending + renameText(nic, targetNetworking));
       const found = [...this.#remembered, ...this.#gaps]
         .filter(([network, one]) => endings.some((ending) => network.endsWith(ending)) && this.#isProof(one))
         .toSorted(([, one], [, other]) => other.atMs - one.atMs);
@@ -110,11 +117,11 @@ export class VlanProofCache {
     this.#remembered.set(network, { proof: { ...proof, speaker }, atMs, silentVms });
   }
 
-  #noteGap({ vm, source, target }: ProofQuestion, proof: VlanProof): void {
+  #noteGap({ vm, source, target, targetNetworking }: ProofQuestion, proof: VlanProof): void {
     const nic = vm.nics.find(({ mac }) => mac === proof.mac);
     if (nic === undefined) return;
     const { clock } = this.#world;
-    const key = source + attachmentText(target, nic);
+    const key = source + attachmentText(target, nic) + renameText(nic, targetNetworking);
     const gap = this.#gaps.get(key);
     const held = { ...proof, speaker: vm.name, heldSince: clock.timestamp() };
     if (isGap(proof)) this.#gaps.set(key, { proof: held, atMs: clock.nowMs(), silentVms: 0 });
@@ -128,7 +135,7 @@ export class VlanProofCache {
   ): readonly VlanProof[] {
     return vm.nics.filter(isConnected).flatMap((nic) => {
       const proof = proofs.find(({ mac }) => mac === nic.mac);
-      const gap = this.#gaps.get(source + attachmentText(target, nic));
+      const gap = this.#gaps.get(source + attachmentText(target, nic) + renameText(nic, targetNetworking));
       const isOpen = proof === undefined ? Object.keys(targetNetworking.unread).length > 0 : !isGap(proof);
       return gap !== undefined && isOpen ? { ...gap.proof, mac: nic.mac } : (proof ?? []);
     });
@@ -160,8 +167,14 @@ const disproves = (proof: VlanProof, gap: VlanProof): boolean =>
 const attachmentText = (target: string, { network, portGroup, bridge, device, vlans }: VmNic): string =>
   ` to ${target} ${JSON.stringify([network ?? bridge ?? device, portGroup, vlans])}`;
 
-const networkOf = ({ source, target }: ProofQuestion, { here, there }: TriedNic): string =>
-  `${here === undefined ? source : placeText(source, here)}${placeText(target, there)}`;
+/** The test of a NIC that gets another network says nothing about NICs that keep theirs, or get a third one. */
+function renameText(nic: VmNic, { renames }: ProofQuestion["targetNetworking"]): string {
+  const renamed = renamedNic(nic, renames);
+  return renamed === nic ? "" : ` renamed ${JSON.stringify([nic, renamed].map(networkNameOf))}`;
+}
+
+const networkOf = ({ source, target, targetNetworking }: ProofQuestion, { nic, here, there }: TriedNic): string =>
+  `${here === undefined ? source : placeText(source, here)}${placeText(target, there)}${renameText(nic, targetNetworking)}`;
 
 /** Contains the tags and cables, so that a result is not used after the host's network has changed. */
 const placeText = (host: string, place: UplinkPlace): string =>

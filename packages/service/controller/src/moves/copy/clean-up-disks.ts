@@ -14,6 +14,7 @@ import { readFileNeeds } from "../../facts/disks/disk-users.ts";
 import { filesLeftBy } from "../../disks/note-leftover.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
 import type { MoveObserver } from "../../state/move-observer.ts";
+import { onTarget } from "../../facts/disks/local-disks.ts";
 
 const limits = {
   /** Timeout for asking all hosts about one file, and deleting it. */
@@ -34,14 +35,18 @@ export async function cleanUpDisks(
   // The target's file is unused only if both hosts confirmed that the VM runs on the source alone.
   const isOnSource = state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
   if (!isOnSource) return [];
-  const copies = filesLeftBy({ ...request, source: request.target, target: request.source });
+  const copies = filesLeftBy(request).map((file) => ({
+    ...file,
+    ...file.replacedBy,
+    replacedBy: { host: file.host, path: file.path },
+  }));
   if (request.copyStorage !== "full") {
     for (const file of copies) await fileLeft?.(file);
     return [];
   }
   const results: CheckResult[] = [];
   // If the host refused to create the image, the path belongs to another file.
-  for (const disk of disks.filter(({ path }) => volumes.get(path) !== "refused")) {
+  for (const disk of disks.map(onTarget).filter(({ path }) => volumes.get(path) !== "refused")) {
     const kept = await remove(world, request, disk, volumes.get(disk.path) === "made");
     const file = copies.find(({ path }) => path === disk.path);
     if (kept?.isOurs === true && file !== undefined) await fileLeft?.(file);
@@ -105,6 +110,6 @@ const leftBehind = ({ vmName, source, target }: MoveRequest, disk: DiskCopy): Ch
   subject: `${vmName}/${disk.target}`,
   severity: "pass",
   message:
-    `${disk.path} was copied to ${target}. ${vmName} no longer uses the file on ${source}. ` +
+    `${disk.path} was copied to ${disk.targetPath === undefined ? "" : `${disk.targetPath} on `}${target}. ${vmName} no longer uses the file on ${source}. ` +
     "Before you remove this file, check that no other VM and no backup needs it: trunkline disk leftovers",
 });

@@ -199,6 +199,7 @@ export class EffectRunner {
       vmName,
       isPersistent,
       memoryMiB,
+      renames: request.renames,
       autoConverge: plan?.autoConverge,
       connections: plan?.connections,
       compress: plan?.compress,

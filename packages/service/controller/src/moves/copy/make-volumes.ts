@@ -5,6 +5,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { MoveRequest } from "@trunkline/model";
 import type { Hypervisor } from "@trunkline/ports";
+import { onTarget } from "../../facts/disks/local-disks.ts";
 
 /** Results by path. `refused`: the host did not create the image. Absent: not attempted, or no answer. */
 export type VolumeOutcomes = ReadonlyMap<string, "made" | "refused">;
@@ -17,7 +18,7 @@ export async function makeVolumes(
   signal: AbortSignal,
 ): Promise<void> {
   if (copyStorage !== "full") return;
-  for (const { path, format, capacityBytes, isNewOnTarget } of plan?.disks ?? []) {
+  for (const { path, format, capacityBytes, isNewOnTarget } of (plan?.disks ?? []).map(onTarget)) {
     if (isNewOnTarget !== true || format === undefined) continue;
     try {
       await target.createVolume({ path, format, capacityBytes }, signal);

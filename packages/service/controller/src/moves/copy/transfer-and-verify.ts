@@ -1,4 +1,4 @@
-import { noHandoverRemark } from "@trunkline/model";
+import { noHandoverRemark, renamedNic, renamedVm } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
@@ -44,8 +44,12 @@ export async function transferAndVerify(
     onSourceOnly: lostSnapshots(facts).map(({ name }) => name),
   });
   const isIdle = request.guest !== undefined;
-  const opened =
-    request.handover && !isIdle ? world.openHandover(request.source, request.target, facts.vm, request.id) : undefined;
+  const changesBridge = facts.vm.nics.some((nic) => renamedNic(nic, request.renames) !== nic);
+  const open = () =>
+    changesBridge
+      ? "the VM gets another bridge or network"
+      : world.openHandover(request.source, request.target, facts.vm, request.id);
+  const opened = request.handover && !isIdle ? open() : undefined;
   if (typeof opened === "string") observer.remark(`${noHandoverRemark}: ${opened}`);
   const handover = typeof opened === "string" ? undefined : opened;
   const metered = startMeter(world, judged.network.links, world.clock.deadline(moveLimits.meterMs));
@@ -69,7 +73,7 @@ export async function transferAndVerify(
       before,
       handover,
       observer,
-      disks: facts.vm.disks,
+      disks: renamedVm(facts.vm, request.renames).disks,
       ...signals,
     });
     const [handedOver, figures, links, arrived, disks, descriptions] = await Promise.all([

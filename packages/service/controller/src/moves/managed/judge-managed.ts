@@ -96,7 +96,14 @@ export async function judgeManagedMove(
       own.some(
         ({ rule, severity, subject }) => rule === "disk-reachable" && severity === "block" && subject === guest.name,
       );
-    const move = { vm: guest.key, source: guest.host, target, partners: keys, copiesDisks };
+    const move = {
+      vm: guest.key,
+      source: guest.host,
+      target,
+      partners: keys,
+      copiesDisks,
+      targetStorage: asked.storage?.[0]?.to,
+    };
     return [...(await cluster.manager().precheck(move, timeout)), ...own];
   };
   const [{ fabric, documentProblem }, [verdict = [], ...verdicts], earlier] = await Promise.all([
@@ -224,7 +231,7 @@ const memoryOf = (vm: ManagedVm, followers: readonly ManagedVm[]): ManagedVm =>
 export function checkEquipment(
   reading: ManagerReading,
   group: readonly ManagedVm[],
-  asked: Pick<MoveRequest, "target" | "copyStorage">,
+  asked: Pick<MoveRequest, "target" | "copyStorage" | "storage">,
   arrivals: readonly MoveRequest[],
 ) {
   const checks = new Map<ManagedVm, readonly CheckResult[]>();
@@ -238,7 +245,14 @@ export function checkEquipment(
     const [source, target] = [vm.host, asked.target].map((name) => reading.hosts.find((host) => host.name === name));
     if (source === undefined || target === undefined) continue;
     const arriving = [underWay, ...copies.values()].flat();
-    const disks = checkManagedDisks({ vm, source, target, arriving, isCopyRequested: asked.copyStorage !== undefined });
+    const disks = checkManagedDisks({
+      vm,
+      source,
+      target,
+      arriving,
+      isCopyRequested: asked.copyStorage !== undefined,
+      targetStorage: asked.storage?.[0]?.to,
+    });
     checks.set(vm, [...disks.checks, ...(holdsMemory(vm) ? managedCpuChecks(vm, source, target) : [])]);
     if (disks.copies !== undefined) copies.set(vm, disks.copies);
   }

@@ -18,6 +18,7 @@ export function managedFields(
       hint: "A VM cannot leave or enter the cluster of a manager. Choose a target in the cluster of the VM.",
     });
   if (cluster === undefined) return {};
+  refuseOtherNames(cluster.added.access.product, spec);
   const refused = Object.entries({
     "the driver": spec.driver !== "client",
     "the mode": spec.mode !== "auto" || spec.allowPostCopy === true,
@@ -32,4 +33,21 @@ export function managedFields(
   if (refused.length > 0) throw managedError(cluster, vm.name, refused.join(" and "));
   const { key = "", isHaManaged = false } = cluster.reading?.vms.find(({ id }) => id === vm.id) ?? {};
   return { driver: "manager", manager: { name: cluster.added.name, vm: key, isHaManaged } };
+}
+
+/** Within a cluster, the API of Proxmox VE has only `targetstorage`, which replaces whole storages. */
+function refuseOtherNames(product: string, { networks, storage = [] }: MoveOptions): void {
+  const manager = product === "proxmox" ? "Proxmox VE" : "vSphere";
+  if (networks !== undefined)
+    throw new TrunklineError(
+      "host.managed",
+      `a migration through ${manager} cannot give a VM another network within its cluster`,
+      {
+        hint: "Leave out --network, and give the network the same name on both hosts.",
+      },
+    );
+  if (product === "proxmox" && storage.some(({ disk }) => disk !== undefined))
+    throw new TrunklineError("host.managed", "a migration of Proxmox VE cannot choose a storage for a single disk", {
+      hint: "Use --storage STORAGE, which applies to all local disks.",
+    });
 }

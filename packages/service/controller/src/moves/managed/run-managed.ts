@@ -45,7 +45,7 @@ export function migrationsOf(world: InformedWorld, request: MoveRequest): Manage
   throw new TrunklineError("manager.read-only", `Trunkline cannot migrate with ${product}`);
 }
 
-export function managedMoveOf({ manager, source, target }: MoveRequest): ManagedMove {
+export function managedMoveOf({ storage, manager, source, target }: MoveRequest): ManagedMove {
   assert(manager !== undefined, "a managed move names its VM");
   return {
     vm: manager.vm,
@@ -53,6 +53,7 @@ export function managedMoveOf({ manager, source, target }: MoveRequest): Managed
     target,
     partners: manager.partners?.map(({ key }) => key),
     copiesDisks: manager.disks !== undefined,
+    targetStorage: storage?.[0]?.to,
   };
 }
 

@@ -2,7 +2,8 @@
  * Checks whether the broadcasts of a migrated VM reach its old host. Used for VMs that answer no requests, for example because of a firewall. This is the VLAN
  * test from before the move in the opposite direction. It can show that the VM is cut off, but never that the VM is reachable.
  */
-import type { MoveRequest } from "@trunkline/model";
+import { networkNameOf, renamedNic } from "@trunkline/model";
+import type { MoveRequest, VmDescription } from "@trunkline/model";
 import { isConclusive } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
 import { inspectNics } from "../../facts/network/inspect-nics.ts";
@@ -14,8 +15,11 @@ import type { Broadcast } from "./reach.ts";
 /** Never rejects. */
 export async function broadcastsReceived(
   world: InformedWorld,
-  { vm, source, target }: MoveRequest,
-  { vlanProofs }: { readonly vlanProofs: readonly Pick<VlanProof, "mac" | "isHeard">[] },
+  { vm, source, target, renames }: MoveRequest,
+  {
+    vlanProofs,
+    vm: before,
+  }: { readonly vlanProofs: readonly Pick<VlanProof, "mac" | "isHeard">[]; readonly vm?: VmDescription },
   signal: AbortSignal,
 ): Promise<readonly Broadcast[]> {
   const carried = new Set(vlanProofs.flatMap(({ mac, isHeard }) => (isHeard.known && isHeard.value ? [mac] : [])));
@@ -24,7 +28,11 @@ export async function broadcastsReceived(
     const arrived = await world.hypervisor(target).describeVm(vm, signal);
     if (arrived === undefined) return [];
     const nics = arrived.nics.filter(({ mac }) => carried.has(mac));
-    const ends = { source: target, target: source, isOneWay: true };
+    const networks = (before?.nics ?? []).map((nic) => ({
+      from: networkNameOf(renamedNic(nic, renames)) ?? "",
+      to: nic,
+    }));
+    const ends = { source: target, target: source, isOneWay: true, renames: renames && { networks, images: [] } };
     const proofCache = new VlanProofCache(world);
     const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: proofCache };
     const { vlanProofs: proofs } = await inspectNics(world, question, signal);

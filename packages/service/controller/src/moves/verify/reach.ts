@@ -2,6 +2,7 @@
  * Decides whether a migrated VM can be reached, from its answers before and after the guest resumed on the target. If the VM was silent before or could not be
  * monitored, the result is unknown, not negative.
  */
+import { dirname } from "node:path";
 import { commandLine, grouped } from "@trunkline/model";
 import type { CheckResult, MoveRequest, Unreached } from "@trunkline/model";
 import { subnetOf } from "../../facts/network/ip-addresses.ts";
@@ -50,7 +51,7 @@ export const byNetwork = <Point extends Pick<Reception, "nic" | "address">>(
   ...grouped(points, ({ nic, address = "" }) => `${nic} ${subnetOf(address)}`).values(),
 ];
 
-type Moved = Pick<MoveRequest, "vmName" | "source" | "target" | "copyStorage" | "plan">;
+type Moved = Pick<MoveRequest, "vmName" | "source" | "target" | "copyStorage" | "plan" | "networks" | "storage">;
 
 export function judgeReach(move: Moved, received: readonly Reception[], missing: string): Reach {
   const known = { rule: "reached", subject: move.vmName } as const;
@@ -167,9 +168,14 @@ function whyUnknown({ source }: Moved, received: readonly Reception[], missing: 
 }
 
 /** Returns the command that moves the VM back. Copied disks must be copied again. */
-export function wayBack({ vmName, source, copyStorage, plan }: Moved): string {
+export function wayBack({ vmName, source, copyStorage, plan, networks = [], storage: places }: Moved): string {
+  const moved = places === undefined ? [] : (plan?.disks ?? []);
+  const names = [
+    ...networks.map(({ from, to }) => ({ "--network": `${to}=${from}` })),
+    ...moved.map(({ target, path }) => ({ "--storage": `${target}=${dirname(path)}` })),
+  ];
   const storage = copyStorage === undefined || (plan?.disks ?? []).length === 0 ? undefined : copyStorage;
-  return commandLine`trunkline migrate ${vmName} --to ${source} ${{ "--copy-storage": storage }}`;
+  return commandLine`trunkline migrate ${vmName} --to ${source} ${{ "--copy-storage": storage }} ${names}`;
 }
 
 const namesOf = (received: readonly Reception[]): string => [...new Set(received.map(({ by }) => by))].join(", ");

@@ -1,0 +1,70 @@
+import type { Command } from "commander";
+import type { Client } from "@trunkline/api";
+import { TrunklineError, hasOwnNames, hostName } from "@trunkline/model";
+import type { HostName, HostNames, RememberedNames } from "@trunkline/model";
+import { withClient } from "../../access/open-client.ts";
+import { requestTimeout } from "../../access/request-timeout.ts";
+import type { GlobalOptions } from "../../context.ts";
+import { printJson, printText } from "../../output/print.ts";
+import { repeated } from "../vms/move-options.ts";
+
+interface SetOptions extends GlobalOptions {
+  readonly migrationAddress?: string;
+  readonly network?: readonly string[];
+  readonly storage?: readonly string[];
+}
+
+export function addSetCommand(host: Command): void {
+  host
+    .command("set")
+    .argument("<host>", "name of the host")
+    .option("--migration-address <ip>", "address of the host in the migration network")
+    .option(
+      "--network <common=own>",
+      "the host's own name for a network of the other hosts; COMMON= forgets it; repeatable",
+      repeated,
+    )
+    .option("--storage <common=own>", "the same for a folder or storage pool (trunkline help other-names)", repeated)
+    .description("change an added host")
+    .action(async (name: string, _: unknown, command: Command) => {
+      await set(hostName(name), command.optsWithGlobals<SetOptions>());
+    });
+}
+
+async function set(name: HostName, options: SetOptions): Promise<void> {
+  const { migrationAddress, network, storage } = options;
+  const changesNames = (network ?? storage) !== undefined;
+  // Each kind of change is one request, so a refusal never leaves half of a command done.
+  if (changesNames === (migrationAddress !== undefined))
+    throw new TrunklineError("usage.invalid", "give either --migration-address, or --network and --storage");
+  const body = { networks: changesOf("--network", network), storage: changesOf("--storage", storage) };
+  const params = { name };
+  const names = await withClient(options, { acts: true }, async ({ client }) => {
+    const callOptions = { signal: requestTimeout("long") };
+    return await (migrationAddress === undefined
+      ? client.call("hosts.set-names", { params, body }, callOptions)
+      : client.call("hosts.migration-address", { params, body: { address: migrationAddress } }, callOptions));
+  });
+  if (options.json === true) printJson(names ?? { host: name, migrationAddress });
+  else if (names === null) printText(`the migration address of ${name} is ${migrationAddress}`);
+  else printText(hasOwnNames(names) ? nameLines(names) : `${name} uses the same names as the other hosts`);
+}
+
+function changesOf(option: string, texts: readonly string[] = []) {
+  return texts.map((text) => {
+    const [, common, own = null] = /^([^=]+)=(.+)?$/.exec(text) ?? [];
+    if (common === undefined) throw new TrunklineError("usage.invalid", `${option} ${text} is not COMMON=OWN`);
+    return { common, own };
+  });
+}
+
+/** @returns undefined on errors, for example if the controller's version does not support the request. */
+export const readNames = async (client: Client, name: HostName): Promise<RememberedNames | undefined> =>
+  await client.call("hosts.names", { params: { name } }, { signal: requestTimeout() }).catch(() => undefined);
+
+export function nameLines(names: RememberedNames | undefined): readonly string[] {
+  if (names === undefined) return [];
+  const linesOf = (kind: string, pairs: HostNames["networks"] = {}): readonly string[] =>
+    Object.entries(pairs).map(([common, own]) => `the ${kind} ${common} is ${own} on ${names.host}`);
+  return [...linesOf("network", names.networks), ...linesOf("folder", names.storage)];
+}
