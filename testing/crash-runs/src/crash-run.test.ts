@@ -2,12 +2,14 @@
  * Kills the controller at every state change, before and after each call, and in random runs with other faults.
  * A failure prints the command that repeats the run.
  */
+import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { describe, expect, it } from "vitest";
 import type { MoveOptions } from "@trunkline/model";
 import { crashRun } from "./crash-run.ts";
 import type { InjectedFault } from "./crash-run.ts";
 import { crashRuns } from "./crash-runs.ts";
 import { killPointsAt } from "./kill-points.fixture.ts";
+import { danglingNames, withRenamedBridge } from "./other-names.ts";
 
 /** `./test long` runs thousands. */
 const runs = 100;
@@ -123,6 +125,43 @@ it.each([
   },
   timeoutMs,
 );
+
+describe("a controller that is killed at each moment of a migration to a host with other names", () => {
+  it.each([
+    { renames: "bridge", driver: "client", injectedFault: "none" },
+    { renames: "folder", driver: "client", injectedFault: "none" },
+    { renames: "folder", driver: "client", injectedFault: "finish-answer-lost" },
+    { renames: "folder", driver: "client", injectedFault: "called-off" },
+    { renames: "folder", driver: "peer-to-peer", injectedFault: "none" },
+    { renames: "folder", driver: "client", injectedFault: "none", guest: "off" },
+  ] as const)(
+    "violates no invariant: %j",
+    async (stage) => {
+      const { seen, violations, outcomes } = await crashRun(1, { ...stage, killPoints: [] });
+      expect(violations).toEqual([]);
+      expect(outcomes).toEqual({ [stage.injectedFault === "called-off" ? "cancelled" : "completed"]: 1 });
+      const problems: string[] = [];
+      for (const killPoint of killPointsAt(seen)) {
+        const run = await crashRun(1, { ...stage, killPoints: [killPoint] });
+        problems.push(...run.violations.map(({ law, message }) => `${JSON.stringify(killPoint)} ${law}: ${message}`));
+      }
+      expect(problems).toEqual([]);
+    },
+    timeoutMs,
+  );
+
+  it("would be detected if a definition kept the names of its source", () => {
+    const hosts = ["h1", "h2"].map((name) => ({ name, memoryMiB: 1_024, cpuThreads: 2, localPools: ["own"] }));
+    const spec = withRenamedBridge({ hosts, vms: [{ name: "vm1", host: "h1", memoryMiB: 64, pool: "own" }] }, "h2");
+    const cluster = new SimulatedCluster({ ...spec, seed: 1, clock: new VirtualClock() });
+    expect([...danglingNames(cluster)]).toEqual([]);
+    cluster.host("h2").define(cluster.vm("vm1"));
+    expect([...danglingNames(cluster)]).toEqual([
+      "h2 lacks the bridge br0 of vm1",
+      "h2 lacks the file /srv/own/vm1.qcow2 of vm1",
+    ]);
+  });
+});
 
 function expectedMoments(driver: MoveOptions["driver"], injectedFault: InjectedFault): readonly string[] {
   const client = [

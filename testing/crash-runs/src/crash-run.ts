@@ -10,6 +10,7 @@
  * - `refused-unduly`: a move was refused although nothing prevents the move (staged runs).
  * - `lost-description`: the host of a VM does not know a snapshot or checkpoint that the VM's disks contain.
  * - `defined-once`: a VM that is off has no definition, or several.
+ * - `dangling`: a definition names a bridge or file that its host lacks. Checked at every call.
  * - `left-out`: an evacuation ended as done, but a VM that ran before still runs on the host.
  * - `budget`: a host had more simultaneous moves than its budget.
  */
@@ -29,6 +30,7 @@ import type { KillPoint, KillPointWatch } from "./kill-points.ts";
 import { limits } from "./limits.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
+import { danglingNames, withOtherBridge, withRenamedBridge } from "./other-names.ts";
 
 /** Replaces the random scenario with one move between two hosts, one additional fault and these kill points. */
 export interface FixedCase {
@@ -37,6 +39,8 @@ export interface FixedCase {
   readonly killPoints: readonly KillPoint[];
   /** State of the guest before and after the move. Default: running. */
   readonly guest?: IdleGuest;
+  /** The target has another bridge. With `folder`, the disk is also copied into another folder. */
+  readonly renames?: "bridge" | "folder";
   /** Writes reports with the wrong host, to test the invariants. */
   readonly lies?: boolean;
   /** The journal loses the snapshots and checkpoints that a migration carries, to test the invariants. */
@@ -60,6 +64,7 @@ class Run {
   readonly #begins = new Map<string, number>();
   #faultsEndMs = 0;
   #hasInjected = false;
+  #hasDangled = false;
   #batch: BatchSpec | undefined;
   #evacuation: DrawnEvacuation | undefined;
   #idle = new Map<string, IdleGuest>();
@@ -69,7 +74,8 @@ class Run {
     this.#run = new RunLog(seed, this.#clock);
     this.#fixedCase = fixedCase;
     this.#random = new SeededRandom(seed);
-    const spec = fixedCase === undefined ? withSpecialVms(seed, scenario(seed)) : clusterSpec;
+    const spec =
+      fixedCase === undefined ? withOtherBridge(seed, withSpecialVms(seed, scenario(seed))) : fixedCluster(fixedCase);
     this.#cluster = new SimulatedCluster({ ...spec, seed, clock: this.#clock });
     this.#killPoints = fixedCase?.killPoints ?? drawKillPoints(this.#random);
     if (fixedCase === undefined) {
@@ -225,6 +231,7 @@ class Run {
       await this.#clock.sleep(limits.simulatedAskMs, never);
     }
     await service.cluster.refresh(never);
+    this.#judgeDefinitions();
     await this.#judge(store);
   }
 
@@ -288,6 +295,13 @@ class Run {
     }
   }
 
+  #judgeDefinitions(): void {
+    const [dangling] = this.#hasDangled ? [] : danglingNames(this.#cluster);
+    if (dangling === undefined) return;
+    this.#hasDangled = true;
+    this.#run.violate("dangling", dangling);
+  }
+
   #hostsWithCopy(vm: string): readonly string[] {
     const { id } = this.#cluster.vm(vm);
     return this.#cluster.hosts.filter(({ copies }) => copies.has(id)).map(({ name }) => name);
@@ -301,6 +315,7 @@ class Run {
   #hook(process: SimulatedProcess, watch: KillPointWatch): void {
     const { hooks } = this.#cluster;
     hooks.onCall = (call) => {
+      this.#judgeDefinitions();
       if (call.name === "begin" && call.when === "after" && call.vm !== undefined)
         this.#begins.set(call.vm, (this.#begins.get(call.vm) ?? 0) + 1);
       if (call.process === process.name) watch.call(call.name, call.when);
@@ -395,7 +410,7 @@ const isAllFinished = async ({ journal, intents, disks }: OpenStore): Promise<bo
   (await journal.unreported()).length === 0 &&
   (await intents.runningBatches()).length === 0;
 
-interface Spec {
+interface Spec extends Pick<MoveOptions, "storage"> {
   readonly vm: string;
   readonly target: ReturnType<typeof hostName>;
   readonly driver: MoveOptions["driver"];
@@ -434,11 +449,24 @@ const clusterSpec: ClusterSpec = {
   ],
 };
 
-const fixedSpec = ({ driver, injectedFault }: FixedCase): Spec => ({
+function fixedCluster({ renames, guest }: FixedCase): ClusterSpec {
+  if (renames === undefined) return clusterSpec;
+  const spec = withRenamedBridge(clusterSpec, "h2");
+  // The copy of a running VM's disk would lose its snapshots.
+  const snapshots = renames === "folder" && guest !== "off" ? 0 : 2;
+  return {
+    ...spec,
+    hosts: spec.hosts.map((host) => (host.name === "h2" ? { ...host, localPools: ["fast"] } : host)),
+    vms: spec.vms.map((vm) => ({ ...vm, snapshots, disks: [{ target: "vda", capacityMiB: 256, heldMiB: 64 }] })),
+  };
+}
+
+const fixedSpec = ({ driver, injectedFault, renames }: FixedCase): Spec => ({
   vm: "vm1",
   target: hostName("h2"),
   driver,
   afterMs: 100,
+  ...(renames === "folder" ? { storage: [{ to: "fast" }] } : {}),
   ...(injectedFault === "called-off" ? { cancelled: "while it copies" as const } : {}),
 });
 

@@ -43,11 +43,12 @@ function inventoryOf(spec: ClusterSpec, hosts: readonly Host[]): Inventory {
   return {
     hosts: hosts
       .filter(({ name }) => !unlisted.has(name))
-      .map(({ name, uri, spec: { bridges, migration, moveBudget, hasNoShell } }) => ({
+      .map(({ name, uri, spec: { bridges, names, migration, moveBudget, hasNoShell } }) => ({
         name: hostName(name),
         uri,
         peerUri: uri,
         ...(hasNoShell === true ? {} : { shell: ["sim", name] }),
+        ...(names === undefined ? {} : { names }),
         virtualSwitch: accessOf(name, bridges?.[0]?.name ?? defaultBridge),
         migration,
         moveBudget,

@@ -42,6 +42,11 @@ export function disksIn(xml: string): DiskRefs {
   return new Map(disks);
 }
 
+export function bridgeIn(xml: string, mac: string): string | undefined {
+  const bridge = new RegExp(`<mac address='${mac}'/><source bridge='([^']*)`).exec(xml)?.[1];
+  return bridge && unescaped(bridge);
+}
+
 export function nameIn(xml: string): string | undefined {
   const name = /<name>([^<]+)<\/name>/.exec(xml)?.[1];
   return name && unescaped(name);

@@ -286,8 +286,8 @@ export class Host {
   }
 
   /** @param copied disks whose data arrives with the VM. */
-  receive(vm: Vm, transfer: HostedTransfer, copied: readonly string[] = []): Copy {
-    const copy = this.#make(vm, this.#open(vm, vm.disks, copied), "incoming");
+  receive(vm: Vm, disks: DiskRefs, transfer: HostedTransfer, copied: readonly string[] = []): Copy {
+    const copy = this.#make(vm, this.#open(vm, disks, copied), "incoming");
     copy.transfer = transfer;
     copy.job = "migration-in";
     this.emit({ kind: "started", vm: vm.id, byMigration: true });

@@ -34,6 +34,7 @@ export interface HostSpec {
   readonly ownCpuRatio?: number;
   /** Default: `br0` with one uplink port `up0` for all VLANs. */
   readonly bridges?: readonly BridgeSpec[];
+  readonly names?: InventoryHost["names"];
   readonly migration?: InventoryHost["migration"];
   /** IPv4 addresses that the inventory does not name, each in a /24 network on the only card. Default: unreadable. */
   readonly addresses?: readonly string[];

@@ -1,5 +1,5 @@
-import { vmId } from "@trunkline/model";
-import type { VmId, VmNic } from "@trunkline/model";
+import { renameOfImage, renamedNic, vmId } from "@trunkline/model";
+import type { Renames, VmId, VmNic } from "@trunkline/model";
 import type { DiskImageRef } from "@trunkline/ports";
 import type { SeededRandom } from "../clock/seeded-random.ts";
 import { cephPool, imageRefOf } from "./ceph.ts";
@@ -87,3 +87,19 @@ function refOf(spec: VmSpec, disk: DiskSpec): DiskImageRef {
 /** 52:54:00 is QEMU's prefix for guests. */
 const macOf = (random: SeededRandom): string =>
   ["52", "54", "00", ...[0, 1, 2].map(() => random.below(256).toString(16).padStart(2, "0"))].join(":");
+
+/** Returns the same guest with other bridges. Its load and its newest disks remain one state for all hosts. */
+export function withBridges(vm: Vm, bridgeOf: (nic: Vm["nics"][number]) => string | undefined): Vm {
+  const nics = vm.nics.map((nic) => ({ ...nic, bridge: bridgeOf(nic) ?? nic.bridge }));
+  if (nics.every(({ bridge }, at) => bridge === vm.nics[at]?.bridge)) return vm;
+  return new Proxy(vm, { get: (guest, field): unknown => (field === "nics" ? nics : Reflect.get(guest, field)) });
+}
+
+export function renamed(vm: Vm, disks: DiskRefs, renames: Renames | undefined): readonly [Vm, DiskRefs] {
+  if (renames === undefined) return [vm, disks];
+  const pathOf = ({ path }: DiskImageRef): string => renameOfImage({ kind: "file", path }, renames)?.path ?? path;
+  return [
+    withBridges(vm, (nic) => renamedNic(nic, renames).bridge),
+    new Map([...disks].map(([target, ref]) => [target, { ...ref, path: pathOf(ref) }])),
+  ];
+}

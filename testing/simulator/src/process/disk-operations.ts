@@ -147,9 +147,14 @@ export function createVolume(host: Host, { path, format, capacityBytes }: NewVol
 }
 
 /** Copies the image of a stopped VM. The copy lacks writes made after it began. */
-export function receiveImage(source: Host, target: Host, path: string, answer: Answer<undefined>): void {
+export function receiveImage(
+  source: Host,
+  target: Host,
+  [path, targetPath]: readonly [string, string],
+  answer: Answer<undefined>,
+): void {
   const { storage, timers } = source.shared;
-  const [from, to] = [source, target].map(({ spec }) => storage.find(spec, path));
+  const [from, to] = [storage.find(source.spec, path), storage.find(target.spec, targetPath)];
   if (from === undefined || to === undefined) {
     answer.refuse(`Storage volume not found: no storage vol with matching path '${path}'`);
     return;

@@ -8,6 +8,7 @@ import type {
   HostFacts,
   HostName,
   DomainState,
+  Renames,
   TransferFigures,
   VirtualNetwork,
   VmCheckpoint,
@@ -251,8 +252,10 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     await this.#act(question, (host, answer) => setAutostart(host, vm, isOn, answer));
   }
 
-  async define(xml: string, signal: AbortSignal): Promise<void> {
-    await this.#act({ name: "define", doing: "define the VM", signal }, (host, answer) => defineVm(host, xml, answer));
+  async define(xml: string, signal: AbortSignal, renames?: Renames): Promise<void> {
+    await this.#act({ name: "define", doing: "define the VM", signal }, (host, answer) =>
+      defineVm(host, xml, answer, renames),
+    );
   }
 
   async undefine(vm: VmId, signal: AbortSignal): Promise<void> {

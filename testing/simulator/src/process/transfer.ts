@@ -89,7 +89,7 @@ class SimulatedTransfer implements Transfer {
         answer.done(undefined);
         return;
       }
-      const problem = host.refusal(migration.copy.vm);
+      const problem = host.refusal(...migration.arriving);
       if (problem !== undefined) {
         answer.refuse(problem);
         return;

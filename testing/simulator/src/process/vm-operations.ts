@@ -1,9 +1,10 @@
 import { vmId } from "@trunkline/model";
-import type { VmId } from "@trunkline/model";
-import { disksIn, nameIn } from "../host/definition-xml.ts";
+import type { Renames, VmId } from "@trunkline/model";
+import { bridgeIn, disksIn, nameIn } from "../host/definition-xml.ts";
 import type { Copy, Host } from "../host/host.ts";
 import { pace } from "../limits.ts";
 import type { Answer } from "./connection.ts";
+import { renamed, withBridges } from "../host/vm.ts";
 
 type Operate = (host: Host, vm: VmId, answer: Answer<undefined>) => void;
 
@@ -66,8 +67,8 @@ export function setAutostart(host: Host, vm: VmId, isOn: boolean, answer: Answer
   answer.done(undefined);
 }
 
-/** Uses only the UUID, the name and the disks, because nothing else of a simulated VM changes. */
-export function defineVm(host: Host, xml: string, answer: Answer<undefined>): void {
+/** Uses only the UUID, the name, the bridges and the disks, because nothing else of a simulated VM changes. */
+export function defineVm(host: Host, xml: string, answer: Answer<undefined>, renames?: Renames): void {
   const id = /<uuid>([^<]+)<\/uuid>/.exec(xml)?.[1] ?? "";
   const known = host.shared.vms.get(vmId(id));
   if (known === undefined) {
@@ -82,7 +83,8 @@ export function defineVm(host: Host, xml: string, answer: Answer<undefined>): vo
     return;
   }
   const disks = disksIn(xml);
-  host.define(vm, disks.size === 0 ? vm.disks : disks);
+  const written = withBridges(vm, ({ mac }) => bridgeIn(xml, mac));
+  host.define(...renamed(written, disks.size === 0 ? vm.disks : disks, renames));
   host.emit({ kind: "changed", vm: vm.id });
   answer.done(undefined);
 }
@@ -113,7 +115,13 @@ export const undefineVm: Operate = (host, vm, answer) => {
 };
 
 /** The first half of an offline migration. If the client ends before `undefineVm`, both hosts have the definition. */
-export function receiveDefinition(source: Host, target: Host, vm: VmId, answer: Answer<undefined>): void {
+export function receiveDefinition(
+  source: Host,
+  target: Host,
+  vm: VmId,
+  answer: Answer<undefined>,
+  renames?: Renames,
+): void {
   const definition = source.definitions.get(vm);
   const conflict = definition && target.nameConflict(definition.vm);
   if (definition === undefined) answer.refuse(noDomain(vm), noDomainCode);
@@ -121,7 +129,7 @@ export function receiveDefinition(source: Host, target: Host, vm: VmId, answer: 
   else if (source.copies.has(vm) || target.copies.has(vm))
     answer.refuse("Requested operation is not valid: domain is running", operationInvalid);
   else {
-    target.define(definition.vm, definition.disks);
+    target.define(...renamed(definition.vm, definition.disks, renames));
     target.emit({ kind: "changed", vm });
     answer.done(undefined);
   }

@@ -169,7 +169,7 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
       const ends = { source: end(source), target: end(target), hostAt: (uri: string) => cluster.hostAt(uri) };
       return await openTransfer(life, ends, options, signal);
     },
-    moveDefinition: async (source, target, { id }, signal) => {
+    moveDefinition: async (source, target, { id, renames }, signal) => {
       const [from, to] = [end(source), end(target)];
       const doing = "move the definition of the VM";
       const connection = await life.dial(from.host, source, doing, signal);
@@ -180,14 +180,16 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
         await connection.call<undefined>({ ...ask, name: "begin" }, (answer) => {
           if (!refusesSnapshots(connection.host, id, answer)) answer.done(undefined);
         });
-        await other.call<undefined>(ask, (answer) => receiveDefinition(connection.host, other.host, id, answer));
+        await other.call<undefined>(ask, (answer) =>
+          receiveDefinition(connection.host, other.host, id, answer, renames),
+        );
         await connection.call<undefined>(ask, (answer) => undefineVm(connection.host, id, answer));
       } finally {
         life.close(connection);
         life.close(other);
       }
     },
-    copyImage: async (source, target, path, signal) => {
+    copyImage: async (source, target, path, signal, targetPath = path) => {
       const doing = `copy ${path}`;
       const [from, to] = [end(source), end(target)];
       const connection = await life.dial(from.host, source, doing, signal);
@@ -201,7 +203,9 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
           deadlineMs: null,
           thinkMs: pace.questionMs,
         } as const;
-        await other.call<undefined>(ask, (answer) => receiveImage(connection.host, other.host, path, answer));
+        await other.call<undefined>(ask, (answer) =>
+          receiveImage(connection.host, other.host, [path, targetPath], answer),
+        );
       } finally {
         life.close(connection);
         life.close(other);

@@ -14,6 +14,8 @@ import { Sender } from "./sender.ts";
 import type { SenderOptions } from "./sender.ts";
 import type { Stream } from "../network/wire.ts";
 import { unlimitedBps } from "./pre-copy.ts";
+import { renamed } from "../host/vm.ts";
+import type { DiskRefs, Vm } from "../host/vm.ts";
 
 /**
  * Post-copy: the guest runs on the target before its memory is complete, and the missing pages follow. Its newest
@@ -132,6 +134,7 @@ class WaitingCopy {
 
 export interface MigrationOptions extends SenderOptions {
   readonly isPersistent: boolean;
+  readonly renames?: TransferOptions["renames"];
   readonly targetAddress?: string | undefined;
   readonly disks?: Pick<NonNullable<TransferOptions["disks"]>, "targets"> | undefined;
 }
@@ -168,9 +171,14 @@ export class Migration implements HostedTransfer {
     this.source.countMoves();
   }
 
+  /** The VM and its disks with the names of the target. */
+  get arriving(): readonly [Vm, DiskRefs] {
+    return renamed(this.copy.vm, this.copy.vm.disks, this.options.renames);
+  }
+
   prepare(target: Host, owner: Client | undefined): void {
     this.targetOwner = owner;
-    this.#waiting = new WaitingCopy(target.receive(this.copy.vm, this, this.options.disks?.targets), this);
+    this.#waiting = new WaitingCopy(target.receive(...this.arriving, this, this.options.disks?.targets), this);
     if (this.stage === "begun") this.stage = "prepared";
   }
 
@@ -223,6 +231,7 @@ export class Migration implements HostedTransfer {
       if (from === undefined || to?.image === undefined) continue;
       Object.assign(to.image, { holds: from.holds, writtenMs: from.writtenMs, heldBytes: from.heldBytes });
       target.shared.disks.setNewest(to.image);
+      vm.disks = new Map([...vm.disks, [disk, to.ref]]);
     }
     if (this.options.isPersistent) {
       target.define(vm);

@@ -123,7 +123,9 @@ export function movePeerToPeer(
 
   next(pace.beginMs + pace.prepareMs, () => {
     const problem =
-      target.answers && link.isUp ? target.refusal(vm) : `unable to connect to the server at ${target.name}`;
+      target.answers && link.isUp
+        ? target.refusal(...migration.arriving)
+        : `unable to connect to the server at ${target.name}`;
     if (problem !== undefined) {
       fail(problem);
       return;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { hostName, vmId } from "@trunkline/model";
+import { hostName, noHosts, vmId } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { StoredDefinition, World } from "@trunkline/ports";
 import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
@@ -54,6 +54,7 @@ async function opened(lostWith?: HostName): Promise<Round> {
   let readHosts: string[] = [];
   const world = {
     clock: { ...frozenClock, timestamp: () => new Date(scene.at).toISOString() },
+    inventory: noHosts,
     hypervisor: (host: string) => ({
       storedDefinition: async () => {
         readHosts.push(host);
@@ -256,7 +257,12 @@ test("a VM whose definition cannot be read does not block other VMs", async () =
     describeVm: async () => diskless,
     domainState: async () => ({ kind: "present", power: "running" }),
   };
-  const world = { clock: frozenClock, hypervisor: () => hypervisor, ...shellPorts(() => undefined) };
+  const world = {
+    clock: frozenClock,
+    inventory: noHosts,
+    hypervisor: () => hypervisor,
+    ...shellPorts(() => undefined),
+  };
   const backup = new DefinitionBackup(world as unknown as World, store.definitions);
   const snapshot = { hosts: [{ name: h1, reach: { kind: "up" } }], vms } as unknown as Snapshot;
   for (let round = 0; round < 2; round += 1) await backup.round(snapshot, never);
@@ -290,7 +296,7 @@ describe("the stored disks of a VM", () => {
     };
     const stalled = { run: async (): Promise<never> => await Promise.reject(new Error("the time limit was reached")) };
     const ports = shellPorts(() => (scene.hasStorage ? shellOf(host) : stalled));
-    const world = { clock: frozenClock, hypervisor: () => hypervisor, ...ports };
+    const world = { clock: frozenClock, inventory: noHosts, hypervisor: () => hypervisor, ...ports };
     const definitions = new DefinitionBackup(world as unknown as World, store.definitions);
     return { definitions, scene, disks: async () => (await store.definitions.find(web))?.disks };
   }

@@ -68,6 +68,7 @@ function expectedSettings(
   { settings, description }: StoredDefinition,
   { renames }: MoveRequest,
 ): StoredDefinition["settings"] {
+  if (renames === undefined) return settings;
   const { disks, nics } = renamedVm(description, renames);
   const expected = new Map<string, string>();
   for (const { device, target, backing } of disks.filter((disk) => !description.disks.includes(disk))) {
