@@ -1,6 +1,6 @@
 /**
- * kvm2 calls the bridge of the VMs br-lan instead of br-vm, and has the shared folder at /mnt/nas instead of /srv/vms.
- * The tests build on each other.
+ * kvm2 calls the bridge of the VMs br-lan instead of br-vm, and has the shared folder at /srv/vms/nas instead of /srv/vms.
+ * libvirt in the lab takes only folders below /srv/vms for NFS. The tests build on each other.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -72,10 +72,10 @@ describe.runIf(process.getuid?.() === 0)("a host with other names", { timeout: 6
     await shell(
       "kvm2",
       `${stopPools}
-      mount -t tmpfs none /mnt; mkdir -p /mnt/nas ${fast}; mount --bind /srv/vms /mnt/nas; mount -t tmpfs none /srv/vms
+      mount --bind /srv/vms /mnt; mount -t tmpfs none /srv/vms; mkdir -p /srv/vms/nas ${fast}; mount --move /mnt /srv/vms/nas
       # The guests boot from a kernel in this folder.
-      tar -C /mnt/nas --exclude '*.qcow2' -c . | tar -C /srv/vms -x
-      virsh pool-create-as nas dir --target /mnt/nas; virsh pool-create-as fast dir --target ${fast}
+      tar -C /srv/vms/nas --exclude '*.qcow2' -c . | tar -C /srv/vms -x
+      virsh pool-create-as nas dir --target /srv/vms/nas; virsh pool-create-as fast dir --target ${fast}
       echo '<network><name>lan</name><forward mode="bridge"/><bridge name="br-lan"/><portgroup name="web"/></network>' |
         virsh net-create /dev/stdin`,
     );
@@ -130,7 +130,7 @@ describe.runIf(process.getuid?.() === 0)("a host with other names", { timeout: 6
       { rule: "snapshots" },
     ]);
     await expectMoved("app2 --to kvm2 --network br-vm=lan/web --storage nas");
-    expect(await namesOf("kvm2", "app2")).toEqual(["/mnt/nas", "lan"]);
+    expect(await namesOf("kvm2", "app2")).toEqual(["/srv/vms/nas", "lan"]);
     await shell("kvm2", "virsh destroy app2; virsh snapshot-revert app2 before");
     await expectHealthy("app2");
     await expectMoved("app2 --to kvm1 --network lan/web=br-vm --storage vms");
@@ -155,19 +155,19 @@ describe.runIf(process.getuid?.() === 0)("a host with other names", { timeout: 6
   test("remembers its names for a batch, an evacuation, the return and a start", async () => {
     expect((await attempt("host set kvm2 --network br-vm=br-none")).stderr).toContain("kvm2 has no bridge");
     await trunkline("host set kvm2 --network br-vm=br-lan --storage vms=nas");
-    expect(await trunkline("host show kvm2")).toContain("the folder /srv/vms is /mnt/nas on kvm2");
+    expect(await trunkline("host show kvm2")).toContain("the folder /srv/vms is /srv/vms/nas on kvm2");
     await trunkline("migrate app1 app2 --to kvm2");
     await trunkline("host maintenance enter kvm2");
     for (const vm of ["app1", "app2"]) expect(await namesOf("kvm1", vm)).toEqual(["/srv/vms", "br-vm"]);
     await trunkline("host maintenance exit kvm2 --return");
-    for (const vm of ["app1", "app2"]) expect(await namesOf("kvm2", vm)).toEqual(["/mnt/nas", "br-lan"]);
+    for (const vm of ["app1", "app2"]) expect(await namesOf("kvm2", vm)).toEqual(["/srv/vms/nas", "br-lan"]);
     await shell("kvm2", "virsh destroy app1");
     await trunkline("vm start app1 --on kvm1");
     expect(await namesOf("kvm1", "app1")).toEqual(["/srv/vms", "br-vm"]);
   });
 
   test("fails over without any option", async () => {
-    await untilPrinted("vm definition app2", "/mnt/nas");
+    await untilPrinted("vm definition app2", "/srv/vms/nas");
     for (const port of ["eno1", "eno2", "eno3"]) await lab.linkDown("kvm2", port);
     await shell("kvm2", "virsh destroy app2");
     await until(async () => (await attempt("host confirm-off kvm2 --yes --no-wait")).code === 0);

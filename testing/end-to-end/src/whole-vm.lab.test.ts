@@ -18,7 +18,15 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createBystanders } from "./testing/bystanders.fixture.ts";
 import { cephMonitor, createVm, enterState, luksPassword, secrets } from "./testing/create-vm.fixture.ts";
 import { until } from "./testing/faults.fixture.ts";
-import { folders, isActive, operations, reasonsToRefuse, roundsOf, titleOf } from "./testing/generated-vms.fixture.ts";
+import {
+  firstRounds,
+  folders,
+  isActive,
+  otherNames,
+  reasonsToRefuse,
+  roundsOf,
+  titleOf,
+} from "./testing/generated-vms.fixture.ts";
 import type { GeneratedVm, Operation, Round } from "./testing/generated-vms.fixture.ts";
 import { isInstalled } from "./testing/is-installed.fixture.ts";
 import { runOn, tryOn } from "./testing/machines.fixture.ts";
@@ -37,21 +45,20 @@ const chosen = process.env["TRUNKLINE_VMS"]?.split(",");
 
 type SeededRound = Round & { readonly seed: number };
 
-/** Begins with the last round, because only that round has incremental copies. */
 function roundsFor({ seed, names }: SeededCases): readonly SeededRound[] {
   const rounds = roundsOf(seed).map((round) => ({
     ...round,
     seed,
     vms: round.vms.filter((vm) => names?.some((one) => one === vm.name || one === `r${round.number}`) ?? true),
   }));
-  return [...rounds.slice(-1), ...rounds.slice(0, -1)].filter(({ vms }) => vms.length > 0);
+  return rounds.filter(({ vms }) => vms.length > 0);
 }
 
 function* roundsToPlay(): Generator<SeededRound> {
   if (chosen !== undefined) return yield* roundsFor({ seed: firstSeed, names: chosen });
   yield* failedCases.flatMap(roundsFor);
-  // A slow machine also tries the incremental copies and each operation.
-  yield* drawCases((seed) => roundsFor({ seed }), drawingMs, 1 + operations.length);
+  // A slow machine also tries each kind of round.
+  yield* drawCases((seed) => roundsFor({ seed }), drawingMs, firstRounds);
 }
 
 /** Only ends a run that hangs. */
@@ -146,7 +153,9 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("generated VMs", () => {
     await forEach(trials, async (trial) => {
       const { name: vm, targetImage, state } = trial.vm;
       const copy = targetImage === undefined ? "full" : "incremental";
-      const to = (host: string) => ["migrate", vm, "--to", host, "--copy-storage", copy, "--allow-offline"];
+      const storage = trial.vm.source === "rbd" ? [] : ["--storage", `vda=${otherNames.local}`];
+      const names = trial.vm.isRenamed === true ? ["--network", `br0=${otherNames.network}`, ...storage] : [];
+      const to = (host: string) => ["migrate", vm, "--to", host, ...names, "--copy-storage", copy, "--allow-offline"];
       if (await tryAfterDryRun(trial, ...to("kvm2"))) trial.expected = `kvm2: ${libvirtStates[state]}`;
       else if (targetImage !== undefined) await command(...to("kvm2"));
       // The VM returns into its leftover.
@@ -250,11 +259,26 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("generated VMs", () => {
     console.info(leftovers.map(({ path, why }) => `${path}: ${why.join("; ") || "unused"}`).join("\n"));
   }
 
+  /** The target can also open the old names, so a start would not reveal one that was forgotten. */
+  async function checkNames({ vm, failures }: Trial, host: string): Promise<void> {
+    const xml = await shell(
+      host,
+      `virsh dumpxml ${vm.name} --migratable; virsh dumpxml ${vm.name} --inactive
+        for one in $(virsh snapshot-list ${vm.name} --name); do virsh snapshot-dumpxml ${vm.name} $one; done`,
+    );
+    const foreign =
+      host === "kvm1"
+        ? [`network='${otherNames.network}'`, otherNames.local, otherNames.shared, "pool='renamed-"]
+        : ["<source bridge=", `${folders[vm.sharing]}/${vm.name}-disk`, `pool='${vm.sharing}'`];
+    failures.push(...foreign.filter((text) => xml.includes(text)).map((text) => `a definition on ${host} has ${text}`));
+  }
+
   async function inspect(trial: Trial): Promise<void> {
     const { name: vm } = trial.vm;
     if (trial.bystanders !== undefined) trial.bystanders.after = await trial.bystanders.read();
     trial.found = await placesOf(vm);
     const [host = "", state] = trial.found.split(": ");
+    if (trial.vm.isRenamed === true) await checkNames(trial, host);
     if (state !== "shut off") {
       trial.live = await contentsOf(lab, host, vm);
       await shell(host, `virsh destroy ${vm}`);
@@ -302,6 +326,14 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("generated VMs", () => {
         hasRbdPools = false;
       });
     }
+    await shell(
+      "kvm2",
+      `mkdir ${otherNames.local} ${otherNames.shared}; mount --bind ${folders.shared} ${otherNames.shared}
+      virsh pool-create-as renamed-local dir --target ${otherNames.local}
+      virsh pool-create-as renamed-shared dir --target ${otherNames.shared}
+      echo '<network><name>${otherNames.network}</name><forward mode="bridge"/><bridge name="br0"/></network>' |
+        virsh net-create /dev/stdin`,
+    );
     console.info(await shell("kvm1", "virsh version | grep -E 'Using library|hypervisor'"));
   }, labBuildMs);
 
@@ -320,6 +352,10 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("generated VMs", () => {
       trial.bystanders = { read, before: await read() };
     });
     await trunkline("host", "add", ...hosts);
+    if (operation !== "migration" && trials.some(({ vm }) => vm.isRenamed === true)) {
+      const storage = ["local", "shared"].flatMap((pool) => ["--storage", `${pool}=renamed-${pool}`]);
+      await trunkline("host", "set", "kvm2", "--network", `br0=${otherNames.network}`, ...storage);
+    }
     await trunkline("serve", "--port", "0", "--detach");
     await apply[operation](trials);
     console.info(

@@ -52,7 +52,7 @@ it.each([
   ["migrate", /missing required argument/],
   ["migrate vm1 --to", /argument missing/],
   ["migrate vm1 --too h2", /unknown option/],
-  ["migrate vm1 vm2", /too many arguments/],
+  ["vm show vm1 vm2", /too many arguments/],
   ["host maintenance", /outputHelp/],
 ])("the command line %s is refused", async (line, reason) => {
   expect(await refusalsOf(line.split(" "))).toEqual([expect.stringMatching(reason)]);

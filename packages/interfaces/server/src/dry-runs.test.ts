@@ -63,7 +63,7 @@ const cases: { readonly [Id in ActionId]: Case<Id> } = {
     refusal: "host.failed",
     input: { params: { name: h9 }, body: { address: "10.20.0.4" } },
   },
-  "hosts.set-names": { input: { params: { name: h9 }, body: { networks: [{ common: "br-old", own: "br0" }] } } },
+  "hosts.set-names": { input: { params: { name: h9 }, body: { storage: [{ common: "/srv/old", own: "san" }] } } },
   "power-controls.add": {
     refusal: "usage.invalid",
     input: {

@@ -1,7 +1,7 @@
 /** Creates the bystanders of a generated VM, and reads their data. */
 import type { Lab } from "@trunkline/lab";
 import { fileDisk } from "./create-vm.fixture.ts";
-import { folders, targetImages } from "./generated-vms.fixture.ts";
+import { folders, otherNames, targetImages } from "./generated-vms.fixture.ts";
 import type { GeneratedVm, Operation } from "./generated-vms.fixture.ts";
 import { runOn } from "./machines.fixture.ts";
 
@@ -60,6 +60,7 @@ function bystanderOf(vm: GeneratedVm, operation: Operation): Scripts | undefined
       return { host, create: `ln ${bystander === "hard link" ? "" : "-s"} ${disk} ${link}; ${create}`, read };
     }
     case "foreign image": {
+      if (vm.isRenamed === true) return { host: "kvm2", ...randomFiles(`${otherNames.local}/${name}-disk`) };
       if (operation !== "disk move") return { host: "kvm2", ...randomFiles(disk) };
       const folder = folders[vm.pool === "ceph-fast" ? "other-shared" : vm.pool];
       return {

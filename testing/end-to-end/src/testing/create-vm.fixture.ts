@@ -62,6 +62,9 @@ function domainXml(vm: GeneratedVm): string {
   const isUefi = vm.firmware === "uefi";
   const devices = [
     firstDisk(vm),
+    vm.isRenamed === true
+      ? '<interface type="bridge"><source bridge="br0"/><model type="virtio"/><rom enabled="no"/></interface>'
+      : "",
     vm.medium === "none"
       ? ""
       : `<disk type="file" device="cdrom"><source file="${folders[vm.medium]}/${vm.name}-medium"/>

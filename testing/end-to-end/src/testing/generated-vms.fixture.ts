@@ -1,7 +1,7 @@
 /** Seeded VMs with different parts, and the parts for which each operation may refuse them. */
 import { randomOf } from "./move-history.fixture.ts";
 
-export const operations = ["migration", "evacuation", "disk move", "failover"] as const;
+const operations = ["migration", "evacuation", "disk move", "failover"] as const;
 export type Operation = (typeof operations)[number];
 
 /** Storage pools of both hosts. Folders below /srv/vms are shared. */
@@ -10,6 +10,13 @@ export const folders = {
   local: "/var/lib/libvirt/images/first",
   "other-shared": "/srv/vms/second",
   "other-local": "/var/lib/libvirt/images/second",
+} as const;
+
+/** Names that only the target has: a libvirt network for br0, a local pool, and a second mount of the shared pool. */
+export const otherNames = {
+  network: "lan",
+  local: "/var/lib/libvirt/images/renamed",
+  shared: "/srv/vms/mounted",
 } as const;
 
 /** Values that occur twice are drawn twice as often. */
@@ -50,6 +57,8 @@ type Drawn = { readonly [Part in keyof typeof choices]: (typeof choices)[Part][n
 export interface GeneratedVm extends Drawn {
   readonly name: string;
   readonly bystander?: Bystander | undefined;
+  /** The VM has a NIC, and gets `otherNames` on the target: by options in a migration, else from the host. */
+  readonly isRenamed?: boolean;
   /** The image that the target has for an incremental copy. */
   readonly targetImage?: keyof typeof targetImages;
 }
@@ -83,6 +92,9 @@ export interface Round {
 
 const roundsPerOperation = 3;
 const vmsPerRound = 13;
+const renamingOperations = ["migration", "evacuation", "failover"] as const;
+/** The first rounds of a seed have the incremental copies, the other names and each operation. */
+export const firstRounds = 1 + renamingOperations.length + operations.length;
 
 export const isActive = ({ state }: Drawn): boolean => state !== "stopped" && state !== "saved";
 
@@ -113,16 +125,17 @@ export function roundsOf(seed: number): readonly Round[] {
   const random = randomOf(seed);
   const draw = (): Drawn =>
     Object.fromEntries(Object.entries(choices).map(([part, values]) => [part, values[random(values.length)]])) as Drawn;
+  const withBystander = (vm: GeneratedVm, operation: Operation): GeneratedVm => {
+    const bystander = bystanders[random(bystanders.length + 2)];
+    return bystander !== undefined && canStandBy(bystander, vm, operation) ? { ...vm, bystander } : vm;
+  };
   const rounds = Array.from({ length: roundsPerOperation * operations.length }, (_, at) => ({
     number: at + 1,
     operation: operations[at % operations.length] ?? "migration",
     vms: Array.from({ length: vmsPerRound }, (__, vm) => ({ ...possible(draw()), name: `r${at + 1}v${vm + 1}` })),
   })).map((round) => ({
     ...round,
-    vms: round.vms.map((vm) => {
-      const bystander = bystanders[random(bystanders.length + 2)];
-      return bystander !== undefined && canStandBy(bystander, vm, round.operation) ? { ...vm, bystander } : vm;
-    }),
+    vms: round.vms.map((vm) => withBystander(vm, round.operation)),
   }));
   const number = rounds.length + 1;
   const localClone = {
@@ -139,7 +152,14 @@ export function roundsOf(seed: number): readonly Round[] {
     name: `r${number}v${at + 1}`,
     targetImage,
   }));
-  return [...rounds, { number, operation: "migration", vms: incremental }];
+  const renamed = renamingOperations.map((operation, at) => ({
+    number: number + 1 + at,
+    operation,
+    vms: Array.from({ length: vmsPerRound }, (_, vm) =>
+      withBystander({ ...possible(draw()), name: `r${number + 1 + at}v${vm + 1}`, isRenamed: true }, operation),
+    ),
+  }));
+  return [{ number, operation: "migration", vms: incremental }, ...renamed, ...rounds];
 }
 
 function canStandBy(bystander: Bystander, vm: Drawn, operation: Operation): boolean {
@@ -158,6 +178,7 @@ export function titleOf(vm: GeneratedVm, operation: Operation): string {
     vm.source === "rbd" ? "RBD" : `${vm.sharing} ${vm.image} ${vm.source}`,
     vm.image === "clone" && `${vm.baseSharing} base`,
     vm.isOdd && "odd size",
+    vm.isRenamed === true && "other names",
     vm.firmware === "uefi" && "UEFI",
     vm.hasTpm && "TPM",
     vm.medium !== "none" && `${vm.medium} medium`,
@@ -175,13 +196,16 @@ export function titleOf(vm: GeneratedVm, operation: Operation): string {
  * operation. A VM without such a part must not be refused.
  */
 export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly string[] {
-  const isLocal = vm.sharing === "local";
+  // `--storage` also copies a shared file.
+  const isLocal = vm.sharing === "local" || (vm.isRenamed === true && operation === "migration" && vm.source !== "rbd");
   const hasLocalBase = vm.image === "clone" && vm.baseSharing === "local";
   const hasBacking = vm.image === "clone" || vm.snapshot === "external";
   const ofVariables = vm.bystander === "foreign variables" && "UEFI variables";
   const ofForeignImage = vm.bystander === "foreign image" && "another file";
+  const ofRenamedBase = vm.isRenamed === true && hasBacking && !isLocal && "backing file";
   const ofMigration = [
     ofVariables,
+    ofRenamedBase,
     ofForeignImage,
     vm.targetImage !== undefined && targetImages[vm.targetImage],
     vm.state === "sleeping" && "sleep",
@@ -205,6 +229,7 @@ export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly
     ],
     failover: [
       ofVariables,
+      ofRenamedBase,
       vm.state === "saved" && "saved",
       vm.hasTpm && "TPM",
       vm.medium === "local" && `${vm.name}-medium`,

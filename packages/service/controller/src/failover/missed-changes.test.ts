@@ -8,6 +8,7 @@ import type { World } from "@trunkline/ports";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
 import { whyNotElsewhere } from "../definitions/start-from-backup.ts";
 import { never, phasesOf } from "./failover.fixture.ts";
+import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 
@@ -152,4 +153,23 @@ it.each<[MoveState, boolean, boolean]>([
     await store.journal.append(id, { kind: hasBegun ? "start" : "already-there" }, state);
     expect((await whyNotElsewhere(store, kept, h2)) ?? "allowed").toContain(explains ? "allowed" : "last read on h1");
   });
+});
+
+it("the old image on shared storage is not started after a migration has copied it to another folder", async () => {
+  await phasesOf(
+    async ({ cluster, clock, service, store }) => {
+      const { id } = cluster.vm("web1");
+      const before = await store.definitions.find(id);
+      assert(before !== undefined, "the definition is stored");
+      await service.moves.request({ ...defaultMoveOptions, vm: id, target: h2, storage: [{ to: "other" }] }, "ann");
+      expect(await whyNotElsewhere(store, before, h1)).toBeNull();
+      await clock.sleep(300_000, never);
+      expect(await whyNotElsewhere(store, before, h1)).toContain("was copied to /srv/other/web1.qcow2 on h2");
+      cluster.turnOff(h2);
+      await clock.sleep(120_000, never);
+      expect(cluster.runningOn("web1")).toHaveLength(1);
+      expect(cluster.vm("web1").disks.get("vda")?.path).toBe("/srv/other/web1.qcow2");
+    },
+    { hostOf: () => ({ pools: ["san", "other"] }) },
+  );
 });

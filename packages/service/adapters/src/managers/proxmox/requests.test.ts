@@ -109,3 +109,31 @@ test.runIf(folder !== undefined).each([
     }),
   ).toHaveLength(3);
 });
+
+test("a target storage replaces a local storage that the target lacks, but not a shared one", async () => {
+  await using pve = await startProxmox({
+    nodes: [{ name: "pve1" }, { name: "pve2" }],
+    vms: [{ vmid: 100, name: "db", node: "pve1", nets: [] }],
+  });
+  const manager = managerConnector(systemClock).open(pve.access, { kind: "token", token: tokens.move });
+  const move = {
+    vm: "100",
+    source: hostName("pve1"),
+    target: hostName("pve2"),
+    copiesDisks: true,
+    targetStorage: "fast",
+  };
+  for (const [lacking, severity] of [
+    ["nas", "block"],
+    ["slow", "pass"],
+  ]) {
+    pve.cluster.vm(100).preconditions = {
+      not_allowed_nodes: { pve2: { unavailable_storages: [lacking] } },
+      local_disks: [{ volid: "slow:vm-100-disk-0" }],
+    };
+    expect(await manager.precheck(move, signal)).toMatchObject([{ severity }]);
+  }
+  await manager.migrations?.start(move, undefined, signal);
+  await manager.close();
+  expect(startIn(pve.requests)).toMatchObject({ targetstorage: "fast", "with-local-disks": "1" });
+});

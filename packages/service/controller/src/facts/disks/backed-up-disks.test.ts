@@ -152,3 +152,39 @@ it("a stored record of disks does not allow a restart if it comes from an earlie
   const late = { ...kept, disks: [{ target: "vda", images: [{ backing: file, image }] }] };
   expect(whyDisksUnverified(late, undefined, kvm2)).toContain("vda could not be identified on kvm2: the time limit");
 });
+
+it.each([true, false])(
+  "a cluster file system under another name counts only after a test file (shared: %s)",
+  async (isShared) => {
+    const files = holding(12);
+    const source = filesOf(at("b", clustered(files)));
+    const target = filesOf({ bootId: "a", mounts: { "/nas": clustered(isShared ? files : holding(12)) } });
+    const description = describing(file);
+    const kept = {
+      vm,
+      host: kvm2,
+      description,
+      disks: await identifyDisks(source, description, undefined, never),
+    } as unknown as BackedUpVm;
+    const proof = await proveFolder(
+      [
+        { host: kvm2, files: source },
+        { host: kvm1, files: target, folder: "/nas" },
+      ],
+      "/srv",
+      "",
+      never,
+    );
+    const definitions = { diskChanges: async () => [], folderProofs: async () => (proof === undefined ? [] : [proof]) };
+    const to = { ...file, path: "/nas/web9.qcow2" };
+    const renames = { networks: [], images: [{ from: file, to, path: to.path }] };
+    const proofs = await proveBackedUpDisks(
+      { world: { files: () => target }, definitions },
+      kept,
+      kvm1,
+      never,
+      renames,
+    );
+    expect(whyNotItsDisks(kept, proofs, kvm1) === null).toBe(isShared);
+  },
+);
