@@ -8,9 +8,9 @@ import type {
   DomainState,
   HostEquipment,
   HostFacts,
-  HostNames,
   HostPath,
   ImageContents,
+  Inventory,
   MoveDriver,
   MoveOptions,
   NetworkFilter,
@@ -35,7 +35,8 @@ export interface MoveFacts {
   /** Why parts of the VM cannot get the names that they need. */
   readonly renameChecks?: readonly CheckResult[];
   readonly requestedNetworks?: MoveOptions["networks"];
-  readonly sourceNames?: HostNames;
+  /** Has the names that the hosts remember. */
+  readonly inventory?: Inventory;
   readonly networkMatches?: readonly NetworkMatch[];
   /** Set if Trunkline itself runs in this VM. `hasPeerUri`: the source can reach the target's libvirt. */
   readonly controllerVm?: { readonly hasPeerUri: boolean };

@@ -57,3 +57,24 @@ test.each<[Partial<ManagedVm>, Partial<ManagedDisk>, readonly string[], number]>
   );
   expect(copiedBytes(copies)).toBe(bytes);
 });
+
+test.each<[Partial<ManagedVm>, string, string]>([
+  [{}, "fast", "pass disk-room"],
+  [{}, "none", "block disk-place"],
+  [{ isHaManaged: true }, "fast", "block disk-place"],
+  [replicated(true), "fast", "block disk-place"],
+])("copies the disk of a VM with %j to the storage %s: %s", (parts, targetStorage, result) => {
+  const storage = { isShared: false, isAvailable: true, freeBytes: 100 };
+  const { checks } = checkManagedDisks({
+    vm: vmWith({
+      ...parts,
+      disks: [{ name: "scsi0", storage: "zfs", bytes: 100, isReplicable: true, isLinkedClone: false }],
+    }),
+    source: host("a", { storages: [{ ...storage, name: "zfs" }] }),
+    target: host("b", { storages: [{ ...storage, name: "fast" }] }),
+    isCopyRequested: true,
+    targetStorage,
+    arriving: [],
+  });
+  expect(checks.map(({ severity, rule }) => `${severity} ${rule}`)).toEqual([result]);
+});

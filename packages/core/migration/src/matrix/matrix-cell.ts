@@ -7,6 +7,7 @@ import { lackText } from "../checks/network/vlan-trunked.ts";
 import { vlansOfNic } from "../checks/network/vlan-uplinks.ts";
 import { isRouted } from "../checks/network/vlan-verdict.ts";
 import type { NetworkTest, UsedNetwork } from "./used-networks.ts";
+import { withArrivingNics } from "../renames/network-renames.ts";
 
 type NicState = ReturnType<typeof nicState>;
 
@@ -22,10 +23,18 @@ export interface CellQuestion {
   readonly test: NetworkTest | undefined;
 }
 
-function portsOf({ fabric, bridges, network, host }: Omit<CellQuestion, "test">): NicState | undefined {
-  const index = indexFabric(fabric);
+function portsOf({ fabric: read, bridges, network, host }: Omit<CellQuestion, "test">): NicState | undefined {
   const source = network.users[0]?.host ?? host;
-  const [found] = vlansOfNic({ fabric, source, target: host, sourceNetworking: bridges.get(source) }, network.nic);
+  const [sourceNetworking, own] = [bridges.get(source), bridges.get(host)];
+  const arrival = own && {
+    vm: { nics: [network.nic] },
+    target: host,
+    sourceNetworking,
+    targetNetworking: network.on(host, own),
+  };
+  const fabric = arrival === undefined ? read : withArrivingNics(read, arrival);
+  const index = indexFabric(fabric);
+  const [found] = vlansOfNic({ fabric, source, target: host, sourceNetworking }, network.nic);
   if (found?.vlan === undefined || index.device(host) === undefined) return undefined;
   return nicState(index, { nic: found.place, vlan: found.vlan }, host, source);
 }

@@ -1,9 +1,10 @@
 /** Finds the networks that VMs use. A network is a bridge, a libvirt network or a card, with at most one VLAN. */
-import { grouped } from "@trunkline/model";
-import type { HostName, VmDescription, VmNic } from "@trunkline/model";
+import { commonNetworkName, grouped, namesOfHost, networkNameOf, noHosts, ownNetworkName } from "@trunkline/model";
+import type { HostName, Inventory, VmDescription, VmNic } from "@trunkline/model";
 import { bridgeOfNic, networkOfNic, takesHostVlans, withVlans } from "../checks/network/nic-facts.ts";
 import type { HostNetworking } from "../checks/network/nic-facts.ts";
 import { vlanByHook } from "../checks/network/nic-uplinks.ts";
+import { withNamesOf } from "../renames/network-renames.ts";
 
 export interface PlacedVm {
   readonly vm: VmDescription;
@@ -19,6 +20,8 @@ interface NicNetwork {
 
 export interface UsedNetwork extends NicNetwork {
   readonly users: readonly PlacedVm[];
+  /** Returns the reading of a host in which `nic`, which has the names of the first user's host, finds this network. */
+  readonly on: <Networking extends HostNetworking>(host: HostName, networking: Networking) => Networking;
 }
 
 /** The result for one network on one host. */
@@ -41,27 +44,52 @@ export const migrationNetworkId = "migration";
 export function usedNetworks(
   vms: readonly PlacedVm[],
   hosts: ReadonlyMap<HostName, HostNetworking>,
+  inventory = noHosts,
 ): readonly UsedNetwork[] {
   const uses = vms.flatMap((user) =>
-    user.vm.nics.flatMap((nic) => networksOfNic(nic, hosts.get(user.host)).map((network) => ({ network, user }))),
+    user.vm.nics.flatMap((nic) =>
+      networksOfNic(nic, hosts.get(user.host), user.host, inventory).map((network) => ({ network, user })),
+    ),
   );
   return [...grouped(uses, ({ network }) => network.id).values()]
     .flatMap((alike) =>
-      alike.slice(0, 1).map(({ network }) => ({ ...network, users: [...new Set(alike.map(({ user }) => user))] })),
+      alike
+        .slice(0, 1)
+        .map(({ network, user: first }): UsedNetwork => ({
+          ...network,
+          users: [...new Set(alike.map(({ user }) => user))],
+          on: (host, networking) =>
+            host === first.host
+              ? networking
+              : withNamesOf(
+                  networking,
+                  [network.nic],
+                  namesOfHost(inventory, first.host),
+                  namesOfHost(inventory, host),
+                ),
+        })),
     )
     .filter(
-      ({ nic, users }) =>
-        users.some(({ host }) => !hosts.has(host)) || [...hosts.values()].some((one) => mayLeave(nic, one)),
+      ({ nic, users, on }) =>
+        users.some(({ host }) => !hosts.has(host)) || [...hosts].some(([host, one]) => mayLeave(nic, on(host, one))),
     )
     .toSorted((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
 }
 
 /** @param networking that of the NIC's own host. */
-export function networksOfNic(nic: VmNic, networking: HostNetworking | undefined): readonly NicNetwork[] {
+export function networksOfNic(
+  nic: VmNic,
+  networking: HostNetworking | undefined,
+  host: string,
+  inventory = noHosts,
+): readonly NicNetwork[] {
   const name = nic.network ?? nic.bridge ?? nic.device;
   if (name === undefined || nic.isLinkDown === true || !["bridge", "network", "direct"].includes(nic.kind)) return [];
-  const place = nic.portGroup === undefined ? name : `${name}/${nic.portGroup}`;
-  const id = `${nic.network === undefined ? "device" : "network"} ${place}`;
+  const own = networkNameOf(nic) ?? name;
+  const { id, place } = withAllNames(own, host, inventory) ?? {
+    id: `${nic.network === undefined ? "device" : "network"} ${own}`,
+    place: own,
+  };
   const bridge = networking && bridgeOfNic(nic, networking);
   const byHook = bridge && vlanByHook(nic, bridge);
   const isInherited = nic.network !== undefined && takesHostVlans(nic) && nic.vlans.length < 2;
@@ -69,6 +97,30 @@ export function networksOfNic(nic: VmNic, networking: HostNetworking | undefined
   const labelWith = (vlan: number | undefined): string => (vlan === undefined ? place : `${place} (VLAN ${vlan})`);
   if (vlans.length === 0) return [{ id, label: labelWith(nic.vlans[0] ?? bridge?.uplinks?.[0]?.vlan), nic }];
   return vlans.map((vlan) => ({ id: `${id} ${vlan}`, label: labelWith(vlan), nic: withVlans(nic, [vlan]) }));
+}
+
+/**
+ * The ID contains the name on each host, so that no test outlives a change of a name.
+ * @returns undefined if the network has only one name.
+ */
+function withAllNames(
+  own: string,
+  host: string,
+  inventory: Inventory,
+): { readonly id: string; readonly place: string } | undefined {
+  const ofHost = namesOfHost(inventory, host);
+  const common = commonNetworkName(ofHost, own);
+  // The host uses the common name for another network.
+  if (ownNetworkName(ofHost, common) !== own) return undefined;
+  const others = inventory.hosts
+    .flatMap(({ name, names }) => (names === undefined ? [] : [[name, ownNetworkName(names, common)] as const]))
+    .filter(([, name]) => name !== common)
+    .toSorted(([one], [other]) => one.localeCompare(other, "en"));
+  if (others.length === 0) return undefined;
+  return {
+    id: `names ${common} ${others.map((pair) => pair.join("=")).join(" ")}`,
+    place: [...new Set([common, ...others.map(([, name]) => name)])].join(" = "),
+  };
 }
 
 function mayLeave(nic: VmNic, networking: HostNetworking): boolean {

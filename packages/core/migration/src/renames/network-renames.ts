@@ -11,7 +11,6 @@ import {
   replacedStart,
 } from "@trunkline/model";
 import type { HostNames, MoveOptions, NicSource, Renames, VmNic } from "@trunkline/model";
-import type { MoveFacts } from "../checks/facts.ts";
 import { bridgeOfNic, networkOfNic, vlansOn } from "../checks/network/nic-facts.ts";
 import type { HostNetworking } from "../checks/network/nic-facts.ts";
 import { attachmentsOf } from "../checks/network/nic-uplinks.ts";
@@ -83,19 +82,18 @@ export function whyNotConnectable(nic: VmNic, networking: HostNetworking): strin
   return lost.length === 0 ? undefined : `it is a trunk, and ${name} lacks VLAN ${lost.join(", ")}`;
 }
 
+interface Arrival {
+  readonly vm: { readonly nics: readonly VmNic[] };
+  readonly target: string;
+  readonly sourceNetworking: HostNetworking | undefined;
+  readonly targetNetworking: HostNetworking;
+}
+
 /** The VMs of a plan share their fabrics, and with them the calculated paths. */
 const fabrics = new WeakMap<Fabric, Map<string, Fabric>>();
 
 /** Adds to the target's bridges which renamed NICs they get, so that the checks of VLANs follow the right uplinks. */
-export function withArrivingNics(
-  fabric: Fabric,
-  {
-    vm,
-    target,
-    sourceNetworking,
-    targetNetworking,
-  }: Pick<MoveFacts, "vm" | "target" | "sourceNetworking" | "targetNetworking">,
-): Fabric {
+export function withArrivingNics(fabric: Fabric, { vm, target, sourceNetworking, targetNetworking }: Arrival): Fabric {
   const arrivals = vm.nics
     .filter((nic) => renamedNic(nic, targetNetworking.renames) !== nic)
     .flatMap((nic) => {

@@ -8,7 +8,7 @@ import type {
   RequestedNames,
   StreamFacts,
 } from "@trunkline/migration";
-import { TrunklineError, namesOfHost, remembered } from "@trunkline/model";
+import { TrunklineError, remembered } from "@trunkline/model";
 import type {
   DomainState,
   HostFacts,
@@ -149,7 +149,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
       : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
-    hostSettings(world, answering, vm, spec.stream, signal),
+    hostSettings(world, answering, vm, spec.stream, signal, renames),
     parts === undefined || vm.snapshotCount === 0
       ? undefined
       : inspectSnapshots(parts, [sourceFiles, targetFiles], signal, renames),
@@ -188,7 +188,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     renames,
     renameChecks,
     requestedNetworks: spec.requested?.networks,
-    sourceNames: namesOfHost(world.inventory, sourceName),
+    inventory: world.inventory,
     manageVmsOf: world.inventory.manageVmsOf ?? [],
     sourceState,
     targetState,

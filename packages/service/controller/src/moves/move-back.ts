@@ -14,7 +14,7 @@ export interface MoveBackOptions {
 }
 
 /** The VM goes where it was before, and its packets cannot get there from the host that cuts it off. */
-const accept = ["placement-rules", "vlan-heard"];
+const accept = ["placement-rules", "vlan-heard", "network-mapping"];
 
 export async function moveBack(
   { world, snapshot, queue, wakeFor }: MoveBackOptions,

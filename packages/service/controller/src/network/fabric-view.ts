@@ -151,7 +151,14 @@ export class FabricAccess implements FabricPlane {
       matrix:
         tested.length === 0
           ? undefined
-          : networkMatrix({ knowledge, fabric: answer.fabric, snapshot, hosts: tested, vms: placed }),
+          : networkMatrix({
+              knowledge,
+              inventory: world.inventory,
+              fabric: answer.fabric,
+              snapshot,
+              hosts: tested,
+              vms: placed,
+            }),
       silent: new Map(awake([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)])),
       gaps: new Map([
         ...gapsOf("the network of", awake([...silent, ...unread])),

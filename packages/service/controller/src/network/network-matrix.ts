@@ -2,19 +2,20 @@
 import type { Fabric } from "@trunkline/fabric";
 import { cellState, migrationNetworkId, notTested, usedNetworks } from "@trunkline/migration";
 import type { CellState, PlacedVm } from "@trunkline/migration";
-import type { HostName, MatrixCell, MatrixRow, NetworkMatrix, Snapshot } from "@trunkline/model";
+import type { HostName, Inventory, MatrixCell, MatrixRow, NetworkMatrix, Snapshot } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
 import type { Knowledge } from "../knowledge/knowledge.ts";
 
 export interface MatrixSources {
   readonly knowledge: Knowledge;
+  readonly inventory: Inventory;
   readonly fabric: Fabric;
   readonly snapshot: Snapshot;
   readonly hosts: readonly HostName[];
   readonly vms: readonly PlacedVm[];
 }
 
-export function networkMatrix({ knowledge, fabric, snapshot, hosts, vms }: MatrixSources): NetworkMatrix {
+export function networkMatrix({ knowledge, inventory, fabric, snapshot, hosts, vms }: MatrixSources): NetworkMatrix {
   const { bridges } = knowledge;
   const rules = new RuleIndex(snapshot, []);
   const down = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "unreachable" ? [name] : [])));
@@ -28,7 +29,7 @@ export function networkMatrix({ knowledge, fabric, snapshot, hosts, vms }: Matri
       state === "missing" ? users.filter((user) => user.host === host || !rules.keepsOff(user.vm.id, host)) : [];
     return { host, state, message, fix, testedAt, vms: namesOf(affected) };
   };
-  const rows = usedNetworks(vms, bridges).map((network): MatrixRow => {
+  const rows = usedNetworks(vms, bridges, inventory).map((network): MatrixRow => {
     const { id, label, users } = network;
     const cells = hosts.map((host) => {
       const cell = cellOf(

@@ -3,7 +3,7 @@ import { dirname } from "node:path/posix";
 import type { Fabric } from "@trunkline/fabric";
 import { bridgeOfNic, bridgesForward, migrationNetwork, selinuxChecks, unknown } from "@trunkline/migration";
 import type { PlacedVm, UsedNetwork } from "@trunkline/migration";
-import { listText } from "@trunkline/model";
+import { listText, namesOfHost, translatedPath } from "@trunkline/model";
 import type { CheckResult, HostName } from "@trunkline/model";
 import { nameOf } from "../facts/disks/disk-identity.ts";
 import { readSelinuxDenials } from "../facts/host/selinux.ts";
@@ -67,8 +67,18 @@ export async function checkHost(
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
   const { world, vms } = cluster;
-  const images = vms.flatMap(({ vm }) =>
-    vm.disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]),
+  const images = vms.flatMap(({ vm, host: source }) =>
+    vm.disks
+      .flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain])
+      .map((image) => {
+        if (image.kind !== "file") return image;
+        const path = translatedPath(
+          image.path,
+          namesOfHost(world.inventory, source),
+          namesOfHost(world.inventory, host),
+        );
+        return { ...image, path: path ?? image.path };
+      }),
   );
   const onePerFolder = [...new Map(images.map((image) => [dirname(nameOf(image)), image])).values()];
   return [
@@ -84,7 +94,7 @@ async function checkBridges(
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
   const results = new Map<string, readonly CheckResult[]>();
-  for (const { nic, users } of networks) {
+  for (const { nic, users, on } of networks) {
     // The rules of a VM's network filter would hide those of the host.
     const plain = users.filter(
       ({ vm }) => vm.needs?.references?.some(({ kind }) => kind === "network-filter") !== true,
@@ -92,7 +102,10 @@ async function checkBridges(
     const user = plain.find(({ host }) => host !== target && networkings.has(host)) ?? users[0];
     if (user === undefined) continue;
     const source = plain.includes(user) && networkings.has(user.host) ? user.host : target;
-    const [sourceNetworking, targetNetworking] = [networkings.get(source), networkings.get(target)];
+    const [sourceNetworking, targetNetworking] = [source, target].map((host) => {
+      const networking = networkings.get(host);
+      return networking && on(host, networking);
+    });
     if (sourceNetworking === undefined || targetNetworking === undefined) continue;
     const key = `${bridgeOfNic(nic, targetNetworking)?.name} ${source === target}`;
     if (results.has(key)) continue;

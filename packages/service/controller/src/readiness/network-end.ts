@@ -1,7 +1,7 @@
 /** Finds where a host sends and receives the test frames of a network. Pure. */
 import { bridgeOfNic, networkOfNic } from "@trunkline/migration";
 import type { NetworkTest, UsedNetwork } from "@trunkline/migration";
-import { commandLine } from "@trunkline/model";
+import { commandLine, renamedNic } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { TestFrame } from "@trunkline/ports";
 import { isBond } from "../discovery/link-stack.ts";
@@ -27,22 +27,24 @@ export interface NetworkEnd {
 
 /** Returns an outcome if the host's own configuration leaves nothing to test. */
 export function networkEnd(
-  { nic, users }: UsedNetwork,
+  { nic, users, on }: UsedNetwork,
   host: HostName,
-  networking: NetworkingReading,
+  reading: NetworkingReading,
 ): NetworkEnd | TestOutcome {
+  const networking = on(host, reading);
+  const named = renamedNic(nic, networking.renames);
   const { links, networks, unread } = networking;
   const vm = users.find((user) => user.host !== host)?.vm.name;
   const fix = vm && `a dry run prints the commands: ${commandLine`trunkline migrate ${vm} --to ${host} --dry-run`}`;
   const missing = (message: string): TestOutcome => ({ state: "missing", message, fix });
   if (!links.known) return untested(links.why);
-  if (nic.network !== undefined && networkOfNic(nic, networking)?.isActive !== true)
-    return networks.known ? missing(`${host} has no active libvirt network ${nic.network}`) : untested(networks.why);
+  if (named.network !== undefined && networkOfNic(nic, networking)?.isActive !== true)
+    return networks.known ? missing(`${host} has no active libvirt network ${named.network}`) : untested(networks.why);
   const place = placeOf(nic, host, networking);
   if (place === undefined) {
     const bridge = bridgeOfNic(nic, networking);
     if (bridge !== undefined) return missing(`${bridge.name} on ${host} has no uplink`);
-    const name = networkOfNic(nic, networking)?.bridge ?? nic.bridge ?? nic.device ?? "";
+    const name = networkOfNic(nic, networking)?.bridge ?? named.bridge ?? nic.device ?? "";
     const why = linkOf(networking, name) === undefined && nic.isOpenVSwitch !== true ? undefined : unread.openvswitch;
     return why === undefined ? missing(`${host} has no ${name}`) : untested(why);
   }

@@ -10,7 +10,12 @@ import { Service } from "../index.ts";
 const never = new AbortController().signal;
 const h3 = hostName("h3");
 
-async function stageOf({ hosts = 3, networks = 2, testIntervalMs = 180_000 }) {
+const otherBridge = {
+  bridges: [{ name: "br-lan", uplinks: [{ name: "up0", vlans: { kind: "trunk", trunks: "all" } }] }],
+  names: { networks: { br0: "br-lan" } },
+} as const;
+
+async function stageOf({ hosts = 3, networks = 2, testIntervalMs = 180_000, hasOtherNames = false }) {
   const clock = new VirtualClock();
   const names = Array.from({ length: hosts }, (_, at) => `h${at + 1}`);
   const vlans = Array.from({ length: networks }, (_, at) => 100 + at);
@@ -19,12 +24,16 @@ async function stageOf({ hosts = 3, networks = 2, testIntervalMs = 180_000 }) {
       name,
       memoryMiB: 65_536,
       cpuThreads: 8,
+      ...(hasOtherNames && name === h3 && otherBridge),
       migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
     })),
     ...oneSwitch(names, 10e9),
     vms: [
       ...vlans.map((vlan) => ({ name: `vm${vlan}`, host: "h1", memoryMiB: 256, nics: [{ vlans: [vlan] }] })),
       { name: "stopped", host: "h1", memoryMiB: 256, nics: [{ vlans: [100] }], isStopped: true },
+      ...(hasOtherNames
+        ? [{ name: "other", host: h3, memoryMiB: 256, nics: [{ vlans: [100], bridge: "br-lan" }] }]
+        : []),
     ],
     seed: 1,
     clock,
@@ -152,5 +161,18 @@ test("50 hosts with 100 networks are tested within the first minute, with two fu
     const cells = (await service.fabric.health()).matrix?.networks.flatMap((row) => row.cells) ?? [];
     expect(cells.filter(({ state }) => state === "ok")).toHaveLength(50 * 101);
     expect(macEntries()).toBeLessThanOrEqual(3 * 100);
+  });
+});
+
+test("a network with two names has one row, and its test decides a start on the host with the other name", async () => {
+  await play({ networks: 1, hasOtherNames: true }, async ({ service, cluster, lack, minutes, alarms, verdict }) => {
+    const start = async () => await service.vms.planStart(cluster.vm("stopped").id, h3, never);
+    const rows = (await service.fabric.health()).matrix?.networks ?? [];
+    expect(rows.map(({ label }) => label)).toEqual(["br0 = br-lan (VLAN 100)", "migration network"]);
+    expect([await verdict(), await alarms(), (await start()).host]).toEqual(["good", [], h3]);
+    lack(h3, 100);
+    await minutes(4);
+    expect(await alarms()).toMatchObject([{ host: h3 }]);
+    await expect(start()).rejects.toThrow("does not reach h3");
   });
 });

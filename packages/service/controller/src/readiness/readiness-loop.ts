@@ -99,7 +99,9 @@ export class ReadinessLoop {
   /** Returns the hosts, the networks, and the gaps that the checks of migrations have found. */
   #subjects(vms: readonly PlacedVm[]): readonly string[] {
     const { bridges, packetTests } = this.#options.world.knowledge;
-    const networks = vms.flatMap(({ vm, host }) => vm.nics.flatMap((nic) => networksOfNic(nic, bridges.get(host))));
+    const networks = vms.flatMap(({ vm, host }) =>
+      vm.nics.flatMap((nic) => networksOfNic(nic, bridges.get(host), host, this.#options.world.inventory)),
+    );
     return [
       ...this.#hosts(),
       ...networks.map(({ id }) => id),

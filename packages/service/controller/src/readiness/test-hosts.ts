@@ -44,7 +44,7 @@ export async function testHosts(
     hosts: await readLinuxHosts(world, hosts, reading, signal),
   });
   const { bridges } = knowledge;
-  const networks = usedNetworks(vms, bridges);
+  const networks = usedNetworks(vms, bridges, inventory);
   const cluster = { world, fabric, reading, networkings, networks, vms, migrations };
   const [cells, checked] = await Promise.all([
     testNetworks(world, networks, networkings, signal),
@@ -88,7 +88,7 @@ export async function testHostsOnce(
   const migrations = () => all.flatMap(({ power, host }) => (power === "paused" ? [{ target: host }] : []));
   await testHosts(world, { hosts: observed.map(({ host }) => host).toSorted(), vms, migrations }, signal);
   const { readiness, bridges } = world.knowledge;
-  const labels = new Map(usedNetworks(vms, bridges).map(({ id, label }) => [id, label]));
+  const labels = new Map(usedNetworks(vms, bridges, world.inventory).map(({ id, label }) => [id, label]));
   return new Map([...readiness].map(([host, found]) => [host, { ...found, labels }]));
 }
 

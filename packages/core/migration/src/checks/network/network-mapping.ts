@@ -1,5 +1,13 @@
 /** Judges NICs that get another network on the target, and proposes one for NICs whose network is missing there. */
-import { commandLine, commonNetworkName, networkNameOf, renamedNic, replacedStart } from "@trunkline/model";
+import {
+  commandLine,
+  commonNetworkName,
+  namesOfHost,
+  networkNameOf,
+  noHosts,
+  renamedNic,
+  replacedStart,
+} from "@trunkline/model";
 import type { CheckResult, NetworkChoice, VmNic } from "@trunkline/model";
 import { networksOffered } from "../../renames/network-renames.ts";
 import type { MoveFacts } from "../facts.ts";
@@ -7,8 +15,7 @@ import type { NetworkMatch } from "./nic-facts.ts";
 
 /** An administrator has declared the names that hosts remember, so only a failed test blocks them. */
 export function mappedNetworksMatch(facts: MoveFacts): readonly CheckResult[] {
-  const { vm, source, target, renames, requestedNetworks = [] } = facts;
-  const requested = requestedNetworks.map(({ from, to }) => [from, to] as const);
+  const { vm, source, target, renames } = facts;
   return vm.nics.flatMap((nic): readonly CheckResult[] => {
     const isSame = matchOf(facts, nic)?.isSame;
     if (isSame === undefined) return [];
@@ -20,12 +27,14 @@ export function mappedNetworksMatch(facts: MoveFacts): readonly CheckResult[] {
     const message = isSame.known
       ? `${both} are different networks: packets of the first do not arrive in the second`
       : `packets do not show that ${both} are the same network: ${isSame.why}`;
-    if (!isSame.known && replacedStart(from, requested) === undefined)
-      return [{ ...about, severity: "unknown", message }];
+    if (!isSame.known && !hasRequestedNetwork(facts, nic)) return [{ ...about, severity: "unknown", message }];
     const fix = `choose another network of ${target}. If ${vm.name} belongs in ${to}, migrate it with --accept network-mapping`;
     return [{ ...about, severity: "block", message, fix: proposalText(facts, nic) ?? fix }];
   });
 }
+
+export const hasRequestedNetwork = ({ requestedNetworks = [] }: MoveFacts, nic: VmNic): boolean =>
+  requestedNetworks.some(({ from, to }) => replacedStart(networkNameOf(nic) ?? "", [[from, to]]) !== undefined);
 
 export function isProvenSame(facts: MoveFacts, nic: VmNic): boolean {
   const isSame = matchOf(facts, nic)?.isSame;
@@ -48,7 +57,8 @@ export function networkChoicesOf(facts: MoveFacts): readonly NetworkChoice[] {
 }
 
 function proposalText(facts: MoveFacts, nic: VmNic): string | undefined {
-  const { target, sourceNames = {} } = facts;
+  const { source, target, inventory = noHosts } = facts;
+  const sourceNames = namesOfHost(inventory, source);
   const [from, to] = [networkNameOf(nic), matchOf(facts, nic)?.proposal];
   if (from === undefined || to === undefined) return undefined;
   const once = commandLine`--network ${`${from}=${to}`}`;

@@ -8,6 +8,7 @@ import { heldText, isConclusive } from "../held-blocks.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import { vlansOfNic } from "./vlan-uplinks.ts";
 import { isRouted } from "./vlan-verdict.ts";
+import { hasRequestedNetwork } from "./network-mapping.ts";
 
 export interface HostReadiness {
   readonly testedAt: string;
@@ -21,9 +22,11 @@ export interface RegularTests {
   networkTest(host: string, network: string): NetworkTest | undefined;
 }
 
-const testsOf = ({ source, target, sourceNetworking }: MoveFacts, nic: VmNic, tests: RegularTests) =>
-  networksOfNic(nic, sourceNetworking).map(({ id, label }) => {
-    const [here, there] = [tests.networkTest(source, id), tests.networkTest(target, id)];
+const testsOf = (facts: MoveFacts, nic: VmNic, tests: RegularTests) =>
+  networksOfNic(nic, facts.sourceNetworking, facts.source, facts.inventory).map(({ id, label }) => {
+    const here = tests.networkTest(facts.source, id);
+    // The regular tests know only the names that hosts remember.
+    const there = hasRequestedNetwork(facts, nic) ? undefined : tests.networkTest(facts.target, id);
     return { label, there, areJoined: there?.group !== undefined && there.group === here?.group };
   });
 

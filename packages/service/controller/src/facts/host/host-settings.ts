@@ -1,6 +1,7 @@
 import { known, unknown } from "@trunkline/migration";
 import type { HostSettings, ImageMount, StreamFacts } from "@trunkline/migration";
-import type { HostName, VmDescription } from "@trunkline/model";
+import { renamedVm } from "@trunkline/model";
+import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { filesOf } from "../disks/local-disks.ts";
@@ -16,9 +17,10 @@ export async function hostSettings(
   vm: VmDescription,
   stream: StreamFacts | undefined,
   signal: AbortSignal,
+  renames?: Renames,
 ): Promise<HostSettings> {
   const offsetOf = async (host: HostName) => (await world.system(host)?.utcOffset(signal)) ?? unknown(noShell);
-  const images = vm.disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
+  const images = renamedVm(vm, renames).disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
   const [imageMounts, selinux, userfaultfd, avoidsRekeying, gnuTls, utcOffsets] = await Promise.all([
     imageMountsOf(world, [source, target], vm, signal),
     readSelinuxDenials(world, target, images, signal),

@@ -35,7 +35,9 @@ export interface NicQuestion {
 export async function inspectNics(world: InformedWorld, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
   const { source, target, reading, sourceIsSilent } = question;
   const [sourceNetworking, ofTarget, renames] = await Promise.all([
-    sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : { ...unreadNetworking(sourceIsSilent), ...world.knowledge.bridges.get(source) },
+    sourceIsSilent === undefined
+      ? networkingOf(world, source, reading, signal)
+      : { ...unreadNetworking(sourceIsSilent), ...world.knowledge.bridges.get(source) },
     networkingOf(world, target, reading, signal),
     question.renames,
   ]);
