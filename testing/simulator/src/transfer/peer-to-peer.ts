@@ -79,7 +79,7 @@ export function movePeerToPeer(
   options: MigrationOptions,
   done: (problem?: string) => void,
 ): void {
-  const { host: source, vm } = copy;
+  const { host: source } = copy;
   const { timers } = source.shared;
   const migration = new Migration(copy, undefined, options);
   let isOver = false;

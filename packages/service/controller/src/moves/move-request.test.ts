@@ -29,6 +29,8 @@ it("a request records every option of the move, and the priority with the reques
     deadlineMs: 60_000,
     allowPostCopy: false,
     handover: true,
+    networks: [{ from: "br0", to: "br-lan" }],
+    storage: [{ to: "fast" }],
     accept: ["other-manager"],
     allowOffline: true,
     priority: 7,
@@ -39,6 +41,7 @@ it("a request records every option of the move, and the priority with the reques
   const snapshot = { hosts: [], vms: [app] } as unknown as Snapshot;
   expect(moveRequest(world, snapshot, spec, asked)).toEqual({
     ...recorded,
+    copyStorage: "full",
     id: "00000000-0000-4000-8000-0000000000ff",
     vm: app.id,
     vmName: "app1",
