@@ -193,3 +193,19 @@ function loadsOf(track: Track): unknown {
   }
   return [[...sums].toSorted(([left], [right]) => left - right), track.isUnsure, track.lost];
 }
+
+it("a flow within one host loads the links once its receiver has moved away", () => {
+  const index = indexFabric(buildFabric(specOf({ ports: {}, isBonded: true, gateway: "hsrp", hasService: false })));
+  // The first flow makes w0 the representative of the VMs on its host.
+  sharedTracks(index, pathsOf(index), undefined)({ name: "first", from: "w0", to: "d0", rateBps: 1e6 });
+  const [shared, single] = [sharedTracks, singleTracks].map((tracks) => {
+    const { forward } = tracks(
+      index,
+      pathsOf(index),
+      new Map([["w0", "h4"]]),
+    )({ name: "local", from: "v0", to: "w0", rateBps: 1e6 });
+    return [...forward.shares.keys()].map((place) => directionAt(forward, place));
+  });
+  expect(single).not.toEqual([]);
+  expect(shared).toEqual(single);
+});

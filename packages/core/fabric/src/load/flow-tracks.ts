@@ -51,8 +51,10 @@ function patternOf(index: FabricIndex, paths: Paths, flow: Flow, { from, to }: E
   const source = from.host.first;
   const target = isOneGroup && !isOneHost ? to.host.second : to.host.first;
   // Always uses the same representatives, because their results are cached.
-  const [fromModel = flow.from] = from.models;
-  const toModel = to.models.find((name) => name !== fromModel) ?? flow.to;
+  const [first = flow.from] = from.models;
+  const toModel = to.models.find((name) => name !== first) ?? flow.to;
+  // A VM that has moved away still represents the VMs of its old host, but it cannot be both ends.
+  const fromModel = first === toModel ? flow.from : first;
   // Without moves, existing sessions take the same path as new ones.
   const model: Flow = { ...flow, from: fromModel, to: toModel, state: "new" };
   const placement = new Map([
