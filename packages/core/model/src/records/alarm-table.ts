@@ -46,7 +46,7 @@ export const alarmTable = [
   {
     kind: "vm-restarted",
     severity: "warning",
-    when: "failover has restarted a VM on another host, and its failed host has not returned",
+    when: "failover has restarted VMs of a failed host elsewhere, and the host has not returned. One alarm lists all its VMs",
   },
   {
     kind: "vm-unprotected",

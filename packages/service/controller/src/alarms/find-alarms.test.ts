@@ -264,3 +264,18 @@ it("raises alarms for leases that protect nothing, for a missing reserve, and fo
   expect(idsWith("manual")).toEqual(["host-lease:kvm1", "failover-reserve:memory"]);
   expect(idsWith("off")).toEqual([]);
 });
+
+it("a failover is one alarm, and a restarted VM counts as unprotected only after a minute", () => {
+  const common = { from: "kvm1", target: "kvm2", phase: "running", since: "2026-01-02T00:00:00Z", tries: [] };
+  const restarts = [
+    { ...common, vm, name: "app1" },
+    { ...common, vm: "other", name: "app2" },
+  ] as unknown as readonly VmRestart[];
+  const unprotected = [{ vm, name: "app1", host: hostName("kvm2"), why: "no room" }];
+  const failover = { automation: "automatic", unprotected, verdict: { state: "bad", summary: "no room" } } as const;
+  const at = (takenAt: string) => alarmTexts({ restarts, failover, snapshot: { ...snapshot, takenAt } });
+  expect(at("2026-01-02T00:00:10Z")).toEqual([
+    "warning vm-restarted: failover of kvm1: 2 of 2 VMs restarted on other hosts",
+  ]);
+  expect(at("2026-01-02T00:01:10Z")).toHaveLength(3);
+});

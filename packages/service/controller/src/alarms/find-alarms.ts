@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, listText, noFindings } from "@trunkline/model";
+import { commandLine, grouped, listText, noFindings } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -41,6 +41,8 @@ const limits = {
   fullSoonMs: 7 * 86_400_000,
   /** Time that a VM may wait for its restart without an alarm. It exceeds the three minutes for a storage lock. */
   restartWaitMs: 300_000,
+  /** Time after a restart in which the restart plan of the VM may still describe its old host. */
+  newPlanMs: 60_000,
 } as const;
 
 export interface FinishedReport {
@@ -105,7 +107,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
     ...late,
-    ...restarts.flatMap(restartedElsewhere),
+    ...[...grouped(restarts, ({ from }) => from)].flatMap(([host, own]) => failoverOf(host, own)),
     ...(sources.lostAutostarts ?? []).map(lostAutostart),
     ...sources.secondDefinitions.map((second) => definedTwice(second, snapshot)),
     ...silentHosts(sources),
@@ -160,7 +162,7 @@ function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
 }
 
 /** Returns alarms about failover that would not work. Skips silent hosts, which have their own alarm. */
-function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[] {
+function weakFailover({ failover, snapshot, restarts }: AlarmSources): readonly Untitled[] {
   if (failover === undefined || failover.automation === "off") return [];
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
   const leases = (failover.protection ?? []).flatMap(({ host, leaseProblem: why }) => {
@@ -173,9 +175,17 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
     verdict?.state === "bad" ? [{ ...alarm, why: verdict.summary, since: null }] : [];
   const capacity = { ...warning("failover-reserve", "memory"), title: "too little memory for a failover" };
   const protection = { ...warning("failover-unprotected", "cluster"), title: "failover does not protect all VMs" };
+  const fresh = new Set(
+    restarts.flatMap(({ vm, since }) =>
+      Date.parse(snapshot.takenAt) - Date.parse(since) < limits.newPlanMs ? vm : [],
+    ),
+  );
+  const { unprotected = [] } = failover;
+  const lasting = unprotected.filter(({ vm }) => !fresh.has(vm));
+  const isSettling = unprotected.length > 0 && lasting.length === 0;
   return [
     ...leases,
-    ...(failover.unprotected ?? []).map(({ vm, name, host, why }) => ({
+    ...lasting.map(({ vm, name, host, why }) => ({
       ...warning("vm-unprotected", vm),
       title: `${name} would not restart if ${host} fails`,
       why,
@@ -185,7 +195,7 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
     })),
     ...ofVerdict(capacity, failover.reserve?.verdict),
     // A manual failover is the operator's choice.
-    ...(failover.automation === "automatic" ? ofVerdict(protection, failover.verdict) : []),
+    ...(failover.automation === "automatic" && !isSettling ? ofVerdict(protection, failover.verdict) : []),
   ];
 }
 
@@ -420,10 +430,24 @@ function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untit
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", ...about }];
 }
 
-function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart): readonly Untitled[] {
-  if (phase !== "running" || typeof target !== "string" || target === from) return [];
-  const title = `${name} was restarted on ${target}`;
-  return [{ ...warning("vm-restarted", vm), title, why: `its host ${from} failed`, since, vm, host: target }];
+/** One alarm for all restarts after the failure of a host. A VM that does not restart has an alarm of its own. */
+function failoverOf(host: HostName, restarts: readonly VmRestart[]): readonly Untitled[] {
+  const done = restarts.filter(
+    ({ phase, target }) => phase === "running" && typeof target === "string" && target !== host,
+  );
+  const [since] = done.map((restart) => restart.since).toSorted();
+  if (since === undefined) return [];
+  const steps = restarts.map(({ name, phase, target }) =>
+    phase === "running" ? `${name} was restarted on ${target ?? host}` : `${name} does not run yet`,
+  );
+  const title = `failover of ${host}: ${done.length} of ${vmsText(restarts.length)} restarted on other hosts`;
+  const about = {
+    since,
+    host,
+    vms: restarts.map(({ name }) => name),
+    ...(restarts.length === 1 && { vm: done[0]?.vm }),
+  };
+  return [{ ...warning("vm-restarted", host), title, why: steps.join("; "), ...about }];
 }
 
 const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({
