@@ -89,9 +89,7 @@ it("the checklist does not call standby ready before a host has woken", async ()
 });
 
 it("a command of the checklist completes its step", async () => {
-  const command = /^Automatic balancing: Attention.*\n +trunkline (.*)/m.exec(
-    await output("automation checklist"),
-  )?.[1];
+  const command = /^Automatic balancing: Off.*\n +trunkline (.*)/m.exec(await output("automation checklist"))?.[1];
   await output(command ?? "");
   expect(await output("automation checklist")).toMatch(/^Automatic balancing: OK/m);
 });

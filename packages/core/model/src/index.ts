@@ -73,3 +73,7 @@ export * from "./vms/vm.ts";
 export type * from "./traffic-history.ts";
 export * from "./text/traffic-text.ts";
 export * from "./text/rate-text.ts";
+export * from "./text/network-facts.ts";
+export * from "./text/recommendation-text.ts";
+export * from "./text/status-text.ts";
+export * from "./setup-steps.ts";

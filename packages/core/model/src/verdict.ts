@@ -3,6 +3,7 @@ import type { ClusterVerdict, StatusVerdict } from "./records/verdict.ts";
 
 export const goodVerdict = (summary: string): StatusVerdict => ({ state: "good", summary });
 export const badVerdict = (summary: string): StatusVerdict => ({ state: "bad", summary });
+export const offVerdict = (summary: string): StatusVerdict => ({ state: "bad", summary, isOff: true });
 export const notChecked = (summary: string): StatusVerdict => ({ state: "not-checked", summary });
 
 export const verdictLabels: Readonly<Record<StatusVerdict["state"], string>> = {
@@ -10,6 +11,11 @@ export const verdictLabels: Readonly<Record<StatusVerdict["state"], string>> = {
   bad: "Attention",
   "not-checked": "Not checked",
 };
+
+export const verdictLabel = ({ state, isOff }: StatusVerdict): string =>
+  isOff === true ? "Off" : verdictLabels[state];
+
+export const needsAttention = ({ state, isOff }: StatusVerdict): boolean => state === "bad" && isOff !== true;
 
 export const verdictSubjects: Readonly<Record<ClusterVerdict["subject"], string>> = {
   "failover-capacity": "Failover capacity",

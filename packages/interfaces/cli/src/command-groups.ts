@@ -1,6 +1,6 @@
 /**
  * Maps commands to the files that define them, so that a command loads only its own file. The order is that of
- * `trunkline --help`.
+ * `trunkline help --all`.
  */
 import type { Command } from "commander";
 
@@ -12,6 +12,22 @@ export interface CommandGroup {
   readonly load: () => Promise<(program: Command) => void>;
 }
 
+/** The commands that `trunkline --help` lists, by the names under which it lists them. */
+export const mainCommands: readonly string[] = [
+  "demo",
+  "serve",
+  "status",
+  "help",
+  "host",
+  "vm",
+  "migrate",
+  "balance",
+  "rule",
+  "automation",
+  "network",
+  "task",
+];
+
 const under = (heading: string, groups: readonly Omit<CommandGroup, "heading">[]): readonly CommandGroup[] =>
   groups.map((group) => ({ ...group, heading }));
 
@@ -19,6 +35,7 @@ export const commandGroups: readonly CommandGroup[] = [
   ...under("Get started:", [
     { commands: ["demo"], load: async () => (await import("./demo/demo-command.ts")).addDemoCommand },
     { commands: ["serve"], load: async () => (await import("./commands/serve.ts")).addServeCommand },
+    { commands: ["status"], load: async () => (await import("./commands/status.ts")).addStatusCommand },
     { commands: ["doctor"], load: async () => (await import("./commands/doctor.ts")).addDoctorCommand },
     { commands: ["help"], load: async () => (await import("./commands/help.ts")).addHelpCommand },
   ]),
@@ -62,7 +79,11 @@ export const commandGroups: readonly CommandGroup[] = [
     },
   ]),
   ...under("Network and storage:", [
-    { commands: ["fabric"], load: async () => (await import("./commands/network/fabric.ts")).addFabricCommands },
+    {
+      commands: ["fabric"],
+      aliases: ["network"],
+      load: async () => (await import("./commands/network/fabric.ts")).addFabricCommands,
+    },
     { commands: ["switch"], load: async () => (await import("./commands/network/switch.ts")).addSwitchCommands },
     { commands: ["disk"], load: async () => (await import("./commands/storage/disk.ts")).addDiskCommands },
     { commands: ["storage"], load: async () => (await import("./commands/storage/storage.ts")).addStorageCommands },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { commandGroups } from "./command-groups.ts";
+import { commandGroups, mainCommands } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { outline } from "./outline.ts";
-import { buildProgram } from "./program.ts";
+import { buildProgram, outlinedProgram } from "./program.ts";
 
 const namesIn = async (...args: readonly string[]): Promise<readonly string[]> =>
   (await buildProgram(args)).commands.map((command) => command.name());
@@ -20,6 +20,14 @@ describe("the command tree", () => {
   it("is complete for --help and for unknown commands", async () => {
     expect((await namesIn("--help")).length).toBeGreaterThan(15);
     expect((await namesIn("migarte", "vm1")).length).toBeGreaterThan(15);
+  });
+
+  it("lists only the main commands, unless all are requested", async () => {
+    const listed = async (which: "main" | "all") =>
+      (await outlinedProgram(which)).helpInformation().match(/(?<=^ {2})[a-z][\w-]+/gm);
+    expect(await listed("main")).toEqual(mainCommands);
+    expect(await listed("all")).toHaveLength(outline.length);
+    expect(await namesIn("network", "check")).toEqual(["fabric"]);
   });
 
   it("has the same descriptions as its outline", async () => {

@@ -1,8 +1,8 @@
-import { Command, Option } from "commander";
+import { Command, Help, Option } from "commander";
 import { chooseOwnHosts } from "./access/own-hosts.ts";
 import { chooseServiceFolder } from "./access/installed-service.ts";
 import { chooseSimulation } from "./access/running-simulation.ts";
-import { commandGroups } from "./command-groups.ts";
+import { commandGroups, mainCommands } from "./command-groups.ts";
 import type { CommandGroup } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { version } from "./version.ts";
@@ -44,10 +44,10 @@ const firstSteps = `
 First steps:
   trunkline demo                         try Trunkline without hosts
   trunkline host add root@kvm1           or add your own hosts
-  trunkline vm list                      list the VMs
+  trunkline status                       see problems and the next step
   trunkline migrate VM --dry-run         check a migration; changes nothing
   trunkline host maintenance enter HOST  migrate all VMs away from a host
-  trunkline help                         list the pages of the manual`;
+  trunkline help --all                   list all commands and the manual`;
 
 /** Leaves out aliases and the "[options]" of every command, so that the descriptions have room. */
 function subcommandTerm(command: Command): string {
@@ -55,22 +55,34 @@ function subcommandTerm(command: Command): string {
     const name = `${argument.name().includes("|") ? "choice" : argument.name()}${argument.variadic ? "..." : ""}`;
     return argument.required ? `<${name}>` : `[${name}]`;
   });
-  return [command.name(), ...(command.parent?.parent === null ? [] : names)].join(" ");
+  return command.parent?.parent === null ? (mainName(command) ?? command.name()) : [command.name(), ...names].join(" ");
 }
 
+const mainName = (command: Command): string | undefined =>
+  [command.name(), ...command.aliases()].find((name) => mainCommands.includes(name));
+
 /** Command tree with names and descriptions only. It is sufficient for command lines without a command. */
-export async function outlinedProgram(): Promise<Command> {
+export async function outlinedProgram(listed: "main" | "all" = "main"): Promise<Command> {
   const { outline } = await import("./outline.ts");
-  return await programOf([
+  const outlined = await programOf([
     {
       load: async () => (program) => {
         for (const { usage, about, aliases } of outline) {
           const command = program.command(usage).description(about).aliases(aliases);
-          command.helpGroup(groupsIn([command.name()])[0]?.heading ?? "");
+          if (listed === "all") command.helpGroup(groupsIn([command.name()])[0]?.heading ?? "");
         }
       },
     },
   ]);
+  if (listed === "all") return outlined;
+  // Hidden commands would not be suggested after a typing error, so only the text of the help leaves them out.
+  return outlined.configureHelp({
+    ...outlined.configureHelp(),
+    formatHelp: (command, helper) => {
+      helper.visibleCommands = ({ commands }) => commands.filter((one) => mainName(one) !== undefined);
+      return Help.prototype.formatHelp.call(helper, command, helper);
+    },
+  });
 }
 
 /**

@@ -7,6 +7,7 @@ import { readTopology } from "./read.ts";
 
 export const TOPOLOGIES = [
   "two-hosts",
+  "quickstart",
   "far-sites",
   "four-hosts",
   "one-dc-fhrp",

@@ -14,6 +14,9 @@ const homes: Readonly<Record<string, readonly string[]>> = {
 /** Keeps the stories short. */
 const smallDatabase = { memoryMiB: 12_288, memoryInUseMiB: 8_192, workingSetMiB: 1_024 } as const;
 
+const allVlans = { kind: "trunk", trunks: "all" } as const;
+const idleBps = 100_000;
+
 export function storyCluster(): ClusterSpec {
   const whole = demoCluster(1);
   const hosts = Object.keys(homes);
@@ -26,9 +29,28 @@ export function storyCluster(): ClusterSpec {
         ...vm,
         ...(vm.name.startsWith("db") && smallDatabase),
         host,
-        trafficBps: siteOf(host) === "south" ? 2e6 : vm.trafficBps,
       },
     ];
   });
-  return { ...whole, vms, fabric: demoFabric({ hosts, links, vms }, siteOf) };
+  // The VMs really send the described flows, so that counters and flows agree. Simulated traffic is symmetric.
+  const fabric = demoFabric({ hosts, links, vms }, siteOf);
+  const flows = fabric.flows.map((flow) => {
+    const rateBps = (flow.rateBps + (flow.reverseRateBps ?? 0)) / 2;
+    return { ...flow, rateBps, reverseRateBps: rateBps };
+  });
+  return {
+    ...whole,
+    switches: whole.switches?.map((device) => ({
+      ...device,
+      ports: device.ports.map((port) => ({ ...port, vlans: allVlans })),
+    })),
+    vms: vms.map((vm) => ({
+      ...vm,
+      trafficBps: flows.find(({ from, to }) => from === "clients" && to === vm.name)?.rateBps ?? idleBps,
+      peersBps: Object.fromEntries(
+        flows.filter(({ from }) => from === vm.name).map(({ to, rateBps }) => [to, rateBps]),
+      ),
+    })),
+    fabric: { ...fabric, flows },
+  };
 }

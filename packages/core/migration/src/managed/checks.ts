@@ -60,7 +60,10 @@ export function checkManagedNetwork(
 ): { readonly checks: readonly CheckResult[]; readonly network: NetworkReport } {
   const { reading, vm, target, fabric, fabricProblem } = facts;
   const ofNics = managedNicChecks(indexFabric(fabric), reading, vm, target, true);
-  const { checks, network } = networkImpact({ fabric, fabricProblem, vm, source: vm.host, target }, { bytes });
+  const { checks, network } = networkImpact(
+    { fabric, fabricProblem, vm: { name: vm.name }, source: vm.host, target },
+    { bytes },
+  );
   const problems = ofNics.filter(({ severity }) => severity !== "pass");
   const isRepeated = ({ rule, subject, severity }: CheckResult): boolean =>
     rule === "port-group"

@@ -93,7 +93,10 @@ describe("networkImpact", () => {
 
   it("reports nothing for a VM that the fabric does not contain", () => {
     const { checks, network } = networkImpact(facts({ fabric: fabric() }), predicted);
-    expect({ checks, network }).toEqual({ checks: [], network: { links: [], flows: [] } });
+    expect({ checks, network }).toEqual({
+      checks: [],
+      network: { links: [], flows: [], gateways: [], networks: [{ name: "VLAN 10", mac: "52:54:00:00:00:01" }] },
+    });
   });
 });
 

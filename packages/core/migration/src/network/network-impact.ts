@@ -7,15 +7,17 @@ import {
   flowImpact,
   indexFabric,
   linkEffects,
+  measuredVm,
   pathsOf,
   renderChanges,
   trafficIndex,
   withTraffic,
 } from "@trunkline/fabric";
 import type { Crossing, Fabric, FabricIndex, Finding, FlowImpact, Path } from "@trunkline/fabric";
-import type { CheckResult, FlowChange, LinkTraffic, NetworkReport, Prediction } from "@trunkline/model";
+import type { CheckResult, FlowChange, LinkTraffic, NetworkReport, Prediction, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../checks/facts.ts";
 import { planLinks } from "./plan-links.ts";
+import { gatewayUses } from "./gateway-uses.ts";
 
 export interface NetworkImpact {
   readonly checks: readonly CheckResult[];
@@ -23,7 +25,7 @@ export interface NetworkImpact {
 }
 
 type NetworkFacts = Pick<MoveFacts, "fabric" | "fabricProblem" | "source" | "target"> & {
-  readonly vm: { readonly name: string };
+  readonly vm: { readonly name: string; readonly nics?: readonly VmNic[] };
 };
 
 /** @param hasSourceFailed True for a restart of a VM whose host has failed. */
@@ -55,9 +57,22 @@ export function networkImpact(
     network: {
       links: memoryLinks(index, source, target).map((one) => withBytes(one, bytes)),
       flows: flows.flatMap(changeOf),
+      ...(vm.nics !== undefined && { networks: networksOf(vm.nics) }),
+      gateways: gatewayUses(whole, vm.name, source, target),
+      ...(measuredVm(index, vm.name)?.peers !== undefined && { isTrafficMeasured: true }),
       ...(loads.length > 0 && { loads, ...linkEffects(index, [move])[0] }),
     },
   };
+}
+
+function networksOf(nics: readonly VmNic[]): NonNullable<NetworkReport["networks"]> {
+  const named = nics
+    .filter(({ isLinkDown }) => isLinkDown !== true)
+    .flatMap(({ mac, vlans, network, bridge }) => {
+      const names = vlans.length > 0 ? vlans.map((vlan) => `VLAN ${vlan}`) : [network ?? bridge ?? mac];
+      return names.map((name) => [name, { name, mac }] as const);
+    });
+  return [...new Map(named).values()];
 }
 
 export function batchImpact(

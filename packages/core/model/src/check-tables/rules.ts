@@ -28,6 +28,8 @@ export interface RuleProperties {
   readonly cause: "host" | "vm" | "room" | "neighbours" | "local-disk";
   /** A block means that the VM has no network at all. */
   readonly cutsOff?: true;
+  /** The question of `networkFacts` that the check answers. `detour`: traffic arrives, but on a longer path. */
+  readonly answers?: "vlan" | "uplink" | "gateway" | "detour";
   /** A block explains why QEMU itself refuses the migration. */
   readonly stopsQemu?: true;
 }
@@ -49,7 +51,7 @@ const rules = {
   "bridge-mtu": { ...network, block: "held" },
   "bridge-present": { ...network, block: "held", risk: "warn", cutsOff: true },
   "cable-loop": other,
-  "chatty-peers": { ...other, applies: "planned" },
+  "chatty-peers": { ...other, applies: "planned", answers: "detour" },
   checkpoints: other,
   "client-silence": other,
   "cluster-vlans": other,
@@ -83,10 +85,10 @@ const rules = {
   "evpn-switch": other,
   "fabric-document": other,
   "fhrp-election": other,
-  "fhrp-half-filtered": other,
+  "fhrp-half-filtered": { ...other, answers: "gateway" },
   "frame-size": { ...network, block: "held" },
   "frames-handed-over": other,
-  "gateway-at-target": { ...network, cutsOff: true },
+  "gateway-at-target": { ...network, cutsOff: true, answers: "gateway" },
   "guest-addresses": other,
   "guest-clock": other,
   "guest-vlan": { ...network, block: "held" },
@@ -110,8 +112,8 @@ const rules = {
   "manager-group": other,
   "manager-ha": other,
   "memory-fits": { ...other, applies: "running", cause: "room" },
-  "migration-network": other,
-  "move-bandwidth": { ...other, applies: "live" },
+  "migration-network": { ...other, answers: "uplink" },
+  "move-bandwidth": { ...other, applies: "live", answers: "uplink" },
   "move-limits": { ...other, applies: "live" },
   "move-network": { ...other, applies: "live" },
   "mtu-path": network,
@@ -154,7 +156,7 @@ const rules = {
   snapshots: data,
   "spanning-tree": { ...network, applies: "live" },
   "split-brain": other,
-  "stateful-asymmetry": { ...other, risk: "warn" },
+  "stateful-asymmetry": { ...other, risk: "warn", answers: "gateway" },
   "storage-traffic": other,
   "storage-unrecognised": data,
   "stored-definition": other,
@@ -171,16 +173,16 @@ const rules = {
   "tls-rekey": { ...other, risk: "warn" },
   tpm: other,
   transport: other,
-  "trombone-egress": paths,
-  "trombone-ingress": paths,
+  "trombone-egress": { ...paths, answers: "detour" },
+  "trombone-ingress": { ...paths, answers: "detour" },
   "trunk-symmetry": other,
   "undefined-vlan": other,
   userfaultfd: other,
   virtiofs: { ...other, applies: "live", stopsQemu: true },
-  "vlan-heard": { ...network, block: "held" },
-  "vlan-path": { ...network, cutsOff: true },
+  "vlan-heard": { ...network, block: "held", answers: "vlan" },
+  "vlan-path": { ...network, cutsOff: true, answers: "vlan" },
   "vlan-sprawl": other,
-  "vlan-trunked": { ...network, block: "held", cutsOff: true },
+  "vlan-trunked": { ...network, block: "held", cutsOff: true, answers: "vlan" },
   "vm-files": other,
   "vm-location": { ...other, block: "binding", cause: "vm" },
   "vsock-cid": { ...other, applies: "running" },

@@ -28,11 +28,26 @@ const flowChange = z.object({
 });
 export interface FlowChange extends RecordOf<typeof flowChange> {}
 
+const gatewayUse = z.object({
+  address: z.string(),
+  routers: z.array(z.string()).describe("Routers that forward the VM's traffic on the target. Empty: unknown."),
+  place: z
+    .enum(["same-site", "other-site", "same-path", "unknown"])
+    .describe("As seen from the target. `same-path`: the sites are not set, but both hosts use the same switches."),
+});
+export interface GatewayUse extends RecordOf<typeof gatewayUse> {}
+
 const networkReport = record(
   "NetworkReport",
   {
     links: z.array(linkTraffic),
     flows: z.array(flowChange),
+    networks: z
+      .array(z.object({ name: z.string(), mac: z.string() }))
+      .optional()
+      .describe("VLANs or bridges of the VM, each with one of its NICs. Absent: not recorded."),
+    gateways: z.array(gatewayUse).optional().describe("The known gateways of the VM."),
+    isTrafficMeasured: z.boolean().optional().describe("The peers of the VM are measured."),
     loads: z
       .array(plannedLinkSchema)
       .optional()

@@ -5,6 +5,7 @@ import type { RecordOf } from "./record.ts";
 const fields = {
   state: z.enum(["good", "bad", "not-checked"]).describe("`not-checked`: data is missing, so a problem may exist."),
   summary: z.string().describe("The result in one sentence."),
+  isOff: z.boolean().optional().describe("The state is `bad` only because an optional feature is not turned on."),
 };
 
 export const verdictSchema = record("Verdict", fields, "A result that pages, commands and alarms share.");
@@ -28,5 +29,10 @@ export const automationStepSchema = record("AutomationStep", {
   ...fields,
   command: z.string().describe("Command that does the step, or shows what is missing."),
   page: z.string().describe("Path of the web page for the step."),
+  action: z.string().optional().describe("Label of the link to the page."),
+  alternative: z
+    .object({ action: z.string(), page: z.string(), command: z.string() })
+    .optional()
+    .describe("Another way to do the step."),
 });
 export interface AutomationStep extends RecordOf<typeof automationStepSchema> {}

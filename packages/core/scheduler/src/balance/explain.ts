@@ -197,10 +197,10 @@ function explainHost(
   if (gain <= 0)
     return { host: name, move: null, why: "no migration helps: each would cost other hosts as much as it gains" };
   const move = { vm: vm.id, name: vm.name, target, gain };
-  const what = `the best remaining migration, ${vm.name} to ${target}, gains ${gain.toFixed(1)} points`;
-  if (threshold === 1) return { host: name, move, why: `${what}; level 1 migrates VMs only for rules` };
-  if (gain < minGain) return { host: name, move, why: `${what}; level ${threshold} requires ${minGain}` };
-  return { host: name, move, why: `${what}; the plan already has the maximum number of migrations` };
+  const what = `migrating ${vm.name} to ${target} would help`;
+  if (threshold === 1) return { host: name, move, why: `${what}, but threshold 1 migrates VMs only for rules` };
+  if (gain < minGain) return { host: name, move, why: `${what}, but too little for threshold ${threshold}` };
+  return { host: name, move, why: `${what}, but the plan already has the maximum number of migrations` };
 }
 
 const isHeldBack = ({ vms }: BalanceCluster, vm: number): boolean => (vms[vm]?.resting ?? null) !== null;

@@ -151,9 +151,7 @@ describe("no VM is moved", () => {
   it("for less gain than the level requires, and the best remaining move is named", () => {
     const plan = planBalance(input(twoHosts, [busy("vm1 h1 2048", 8), busy("vm2 h1 2048", 5)]));
     expect(plan.moves).toEqual([]);
-    expect(names(plan)[0]).toMatch(
-      /^the best remaining migration, vm\d to h2, gains \d+\.\d points; level 3 requires 42$/,
-    );
+    expect(names(plan)[0]).toMatch(/^migrating vm\d to h2 would help, but too little for threshold 3$/);
   });
 
   it("if no migration helps: each would cost other hosts as much as it gains, and only the busiest of many hosts are analysed", () => {

@@ -1,5 +1,14 @@
 /** Decides whether the VMs of a failed host would restart without a user. Pure. */
-import { badVerdict, commandLine, countText, goodVerdict, listText, noFindings, notChecked } from "@trunkline/model";
+import {
+  badVerdict,
+  commandLine,
+  countText,
+  goodVerdict,
+  listText,
+  noFindings,
+  notChecked,
+  offVerdict,
+} from "@trunkline/model";
 import type {
   FailoverAutomation,
   FailoverPlan,
@@ -44,10 +53,18 @@ export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
   const [shared] = sharedDisks.toSorted((one, other) => Number(other.isProven) - Number(one.isProven));
   if (shared?.isProven === true) return badVerdict(`${namesOf(shared.writers)} write to one disk`);
   if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
-  if (automation === "off") return badVerdict(isOff);
+  if (automation === "off") return offVerdict(isOff);
   if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
   const general = whyNeverAutomatic(facts);
-  if (general !== null) return badVerdict(`${general}, so VMs may wait until a user confirms that their host is off`);
+  if (general !== null) {
+    const wait = `${general}, so VMs may wait until a user confirms that their host is off`;
+    if (unprotected.length > 0) return badVerdict(`${wait}; ${namesOf(unprotected)} would not restart even then`);
+    const isChoice =
+      automation === "manual" && stopped.length === 0 && facts.restarts.every(({ phase }) => phase === "running");
+    // The restart plans are checked in advance only if failover is automatic.
+    const unchecked = automation === "manual" ? "; trunkline failover explain shows which would restart then" : "";
+    return (isChoice ? offVerdict : badVerdict)(`${wait}${unchecked}`);
+  }
   const used = new Set(snapshot.hosts.flatMap(({ name, maintenance }) => (maintenance === "in" ? [] : [name])));
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
   const unproven = protection.flatMap(({ host, by }) =>

@@ -31,7 +31,9 @@ export function outlookOf({ history, nowThreads, wakeMs, sleepWindowMs }: Outloo
     Math.max(...steps.filter(({ afterMs }, index) => index === 0 || afterMs <= ms).map(({ high }) => high));
   const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
   const accuracy =
-    errorRatio === null ? "accuracy not measured yet" : `median error ${percent(errorRatio)} over ${measured} steps`;
+    errorRatio === null
+      ? "accuracy not measured yet"
+      : `the last ${measured} forecasts were typically off by ${percent(errorRatio)}`;
   const weightsText = `${percent(weights.now)} from the current demand, ${percent(weights.day)} from yesterday, ${percent(weights.week)} from last week`;
   const hours = Math.round(limits.powerHorizonMs / 3_600_000);
   return {

@@ -11,15 +11,21 @@ export function addHelpCommand(program: Command): void {
   program
     .command("help")
     .argument("[topic...]", "command or page")
+    .option("--all", "list all commands, not only the main ones")
     .description("explain a command, or print a page of the manual")
-    .action(async (words: readonly string[], _: unknown, command: Command) => {
+    .action(async (words: readonly string[], { all }: { readonly all?: boolean }, command: Command) => {
       const isJson = command.optsWithGlobals<{ readonly json?: boolean }>().json === true;
       const pages = readPages();
       const { buildProgram, outlinedProgram } = await import("../program.ts");
       if (words.length === 0) {
-        const overview = await outlinedProgram();
+        const overview = await outlinedProgram(all === true ? "all" : "main");
         if (isJson) printJson({ commands: namesOf(overview), topics: [...pages.keys()] });
-        else printText([overview.helpInformation().split("\n"), topicsText(pages)]);
+        else
+          printText([
+            overview.helpInformation().split("\n"),
+            all === true ? [] : ["List all commands with: trunkline help --all", ""],
+            topicsText(pages),
+          ]);
         return;
       }
       const usage = commandAt(await buildProgram(words), words)?.helpInformation();
@@ -75,7 +81,7 @@ function unknownTopic(words: readonly string[], known: readonly string[]): Trunk
   return new TrunklineError("usage.invalid", `there is no command or page "${words.join(" ")}"`, {
     hint:
       near === undefined
-        ? "List all commands and pages with: trunkline help"
+        ? "List all commands and pages with: trunkline help --all"
         : `Did you mean: ${commandLine`trunkline help ${near}`}`,
   });
 }

@@ -66,8 +66,10 @@ async function change(path: string, value: Value, options: GlobalOptions): Promi
     const setting = await client.call("service.set", { body: { path, value } }, call);
     return { now: setting, warnings: await warningsOf(client, setting) };
   });
+  const isConverted =
+    typeof value === "string" && (typeof now.value === "number" || (value === "automatic" && now.value !== value));
   if (options.json === true) printJson({ ...now, ...(warnings.length > 0 && { warnings }) });
-  else printText(`${now.path} is ${textOf(now.value)}`);
+  else printText(`${now.path} is ${isConverted ? `${value} (stored as ${textOf(now.value)})` : textOf(now.value)}`);
   for (const warning of warnings) note(`warning: ${warning}`);
 }
 

@@ -18,7 +18,7 @@ export async function printStories(names: readonly string[], { json }: ServeOpti
   await inVirtualTime(run, async (stage) => {
     for (const { story, lines } of told) {
       await stage.tidyUp();
-      await story.play(stage, (line) => void lines.push(line));
+      await story.play(stage, async (line) => void lines.push(line));
       if (json !== true) printText([story.title, ...lines.map((line) => `  ${line}`), ""]);
     }
   });

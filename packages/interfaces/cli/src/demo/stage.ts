@@ -35,6 +35,8 @@ export class Stage {
   readonly cluster: SimulatedCluster;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** What `until` last began to wait for. */
+  awaited = "";
   readonly #settings: LiveConfig;
 
   constructor(parts: StageParts) {
@@ -63,6 +65,7 @@ export class Stage {
 
   /** Polls until `read` returns a value. */
   async until<T>(what: string, read: () => Promise<T | false | null | undefined>): Promise<T> {
+    this.awaited = what;
     for (let waitedMs = 0; waitedMs < limits.waitMs; waitedMs += limits.pollMs) {
       const value = await read();
       if (value !== false && value !== null && value !== undefined) return value;
@@ -101,10 +104,10 @@ export class Stage {
     }
   }
 
-  /** Standby turns off only hosts that have passed this test. */
+  /** Standby turns off only hosts that have passed this test. A test empties its host, so only hosts with one VM take it. */
   async testWakeUps(): Promise<void> {
     const { hosts } = this.service;
-    for (const host of this.hosts) {
+    for (const host of this.hosts.filter((name) => spec.vms.filter((vm) => vm.host === name).length === 1)) {
       if ((await hosts.standby(host)).lastExit !== null) continue;
       await hosts.changePower(host, "test-wake", actor);
       await this.until(`the wake-up of ${host}`, async () => {

@@ -1,18 +1,26 @@
 /** The stories of `trunkline demo`. A story causes a situation; every decision and figure is the controller's. */
-import { TrunklineError, countText, durationText, hostName, listText } from "@trunkline/model";
+import {
+  TrunklineError,
+  countText,
+  durationText,
+  effectText,
+  hostName,
+  listText,
+  moveCostText,
+  networkFacts,
+} from "@trunkline/model";
 import type { HostStandby, MoveReport } from "@trunkline/model";
 import type { StoryStatus } from "@trunkline/server";
 import { rate, size } from "../output/units.ts";
 import { actor } from "./stage.ts";
 import type { Stage } from "./stage.ts";
 
-export type Say = (line: string) => void;
+/** Shows a caption, and resolves when the viewer has had time to read it. */
+export type Say = (line: string) => Promise<void>;
 
 export interface Story extends Pick<StoryStatus, "name" | "title" | "page"> {
   play(stage: Stage, say: Say): Promise<void>;
 }
-
-const pauseMs = 20_000;
 
 export const stories: readonly Story[] = [
   {
@@ -24,7 +32,7 @@ export const stories: readonly Story[] = [
   {
     name: "uplink",
     title: "An evacuation fills an uplink",
-    page: { title: "Watch the links", path: "/topology" },
+    page: { title: "Watch the links", path: "/?layer=load" },
     play: fullUplink,
   },
   {
@@ -66,81 +74,90 @@ async function missingVlan(stage: Stage, say: Say): Promise<void> {
     if (before !== undefined)
       await service.fabric.changePorts([{ device, port, before, after: { kind: "trunk", trunks } }], actor, signal);
   };
+  await say("A migrated VM keeps its addresses, so every switch port up to its new host must carry its VLAN.");
   await allow([10, 20, 30]);
-  say(
-    "A migrated VM keeps its addresses, so every switch port up to its new host must carry its VLAN. libvirt does not check this.",
-  );
-  say("build-01 is in VLAN 40. An administrator migrates it to the host barbara.");
-  say(outcomeText(await stage.migrate("build-01", "barbara")));
-  say(`The administrator looks at the VLANs of the switch for ${durationText(pauseMs)}.`);
-  await stage.clock.sleep(pauseMs, signal);
-  say("The administrator adds VLAN 40 to the port, and tries again.");
+  await say("Somebody removes VLAN 40 from the switch port of barbara. No VM there uses it, so nothing fails yet.");
+  await say("build-01 is in VLAN 40. An administrator migrates it to barbara.");
+  await say(outcomeText(await stage.migrate("build-01", "barbara")));
+  await say("Without Trunkline, libvirt would report success, and build-01 would have no network.");
   await allow([10, 20, 30, 40]);
-  say(outcomeText(await stage.migrate("build-01", "barbara")));
+  await say("The administrator adds VLAN 40 to the port, and tries again.");
+  await say(outcomeText(await stage.migrate("build-01", "barbara")));
 }
 
 async function fullUplink(stage: Stage, say: Say): Promise<void> {
-  const { service, clock, signal } = stage;
+  const { service, clock } = stage;
   const host = hostName("ada");
-  const { fabric } = await service.fabric.read(signal);
-  const capacityBps = fabric.links.find(({ a, b }) => a.device === host || b.device === host)?.capacityBps;
-  say("A migration sends the VM's memory over the same uplink that the other VMs of its host use.");
-  say(`ada needs maintenance, so all its VMs must leave. Its uplink has a capacity of ${rate(capacityBps)}.`);
-  say("Trunkline migrates several VMs at once, and limits their rates to what the other traffic leaves free.");
+  await say("A migration sends the VM's memory over the same uplink that the other VMs of its host use.");
   const startedMs = clock.nowMs();
   await service.hosts.enterMaintenance(host, actor);
+  await say("ada needs maintenance, so all its VMs must leave.");
+  await say("Without Trunkline, each migration takes all it can get, and the VMs' own packets wait or are dropped.");
+  await say("Trunkline limits the migrations to what the other traffic leaves free.");
+  const reports = new Map<string, MoveReport>();
+  let endedMs = startedMs;
   const { vms } = await stage.until("the evacuation", async () => {
     const evacuation = await service.hosts.evacuation(host);
+    for (const { name, move } of evacuation?.vms ?? []) {
+      if (move === null || reports.has(name)) continue;
+      const { report, changedAt } = await service.moves.find(move);
+      if (report === null) continue;
+      reports.set(name, report);
+      endedMs = Math.max(endedMs, clock.nowMs() - (Date.parse(clock.timestamp()) - Date.parse(changedAt)));
+      const [, { figure, detail }] = networkFacts(report);
+      await say(`${outcomeText(report)} Uplink: ${figure}, ${detail}.`);
+    }
     return evacuation?.state !== "running" && evacuation;
   });
-  const elapsedMs = clock.nowMs() - startedMs;
-  let bytes = 0;
-  for (const { name, move, why } of vms) {
-    const report = move === null ? null : (await service.moves.find(move)).report;
-    say(report === null ? `${name} stays: ${why}.` : outcomeText(report));
-    bytes += report?.measured?.bytesSent ?? 0;
-  }
-  say(
+  for (const { name, why } of vms) if (!reports.has(name)) await say(`${name} stays: ${why}.`);
+  const bytes = [...reports.values()].reduce((sum, { measured }) => sum + (measured?.bytesSent ?? 0), 0);
+  const elapsedMs = Math.max(1, endedMs - startedMs);
+  await service.hosts.exitMaintenance(host, actor);
+  await say(
     `The evacuation sent ${size(bytes)} in ${durationText(elapsedMs)}: ${rate((8_000 * bytes) / elapsedMs)} on average, on top of the VMs' own traffic.`,
   );
-  await service.hosts.exitMaintenance(host, actor);
-  say("The administrator ends the maintenance.");
 }
 
 async function trombone(stage: Stage, say: Say): Promise<void> {
   const { service, signal } = stage;
   const [pair, far] = [["app-01", "db-01"], "edsger"];
-  say("A VM's gateway stays behind when the VM moves. Its traffic then travels to the old site and back: a trombone.");
-  say(`app-01 and db-01 talk through a gateway in the north. An administrator migrates both to ${far} in the south.`);
+  await say(
+    `app-01 and db-01 talk through a gateway in the north. An administrator migrates both to ${far} in the south.`,
+  );
   for (const vm of pair) {
     const report = await stage.migrate(vm, far);
-    const warning = report.checks.find(({ rule, severity }) => rule.startsWith("trombone") && severity === "warn");
-    if (warning !== undefined) say(`Trunkline warns: ${warning.message}.`);
-    say(outcomeText(report));
-  }
-  const { name, target, reason } = await stage.until("a recommendation", async () =>
-    (await service.balance.plan({ threshold: 3, maxMoves: 10 }, signal)).moves.find((move) => pair.includes(move.name)),
-  );
-  say(`The balancer recommends ${target} for ${name}: ${reason}.`);
-  say("The administrator turns automatic balancing on.");
-  await stage.withAutomatic("balance", async () => {
-    await stage.until("the balancer", async () => pair.every((vm) => (stage.hostOf(vm) ?? far) !== far));
-    say(
-      `The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}. Both have left ${far}, so their detour has ended.`,
+    const [, , { severity, figure, detail }] = networkFacts(report);
+    await say(
+      `${outcomeText(report)}${severity === "warn" ? ` Trunkline warns: ${figure}, and the gateway ${detail}.` : ""}`,
     );
+  }
+  await say("Both share a host again, but their traffic travels to the north and back: a trombone.");
+  await say("Without Trunkline, it would stay so: both VMs run, and no host is overloaded.");
+  const move = await stage.until("a recommendation", async () =>
+    (await service.balance.plan({ threshold: 3, maxMoves: 10 }, signal)).moves.find(({ name }) => pair.includes(name)),
+  );
+  const benefit = move.effect === undefined ? move.reason : `that ${effectText(move.effect)}`;
+  await say(`The balancer recommends ${move.target} for ${move.name}: ${benefit}, ${moveCostText(move)}.`);
+  await stage.withAutomatic("balance", async () => {
+    await say("The administrator turns automatic balancing on.");
+    await stage.until("the balancer", async () => pair.every((vm) => (stage.hostOf(vm) ?? far) !== far));
   });
+  await say(
+    `The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}. Both have left ${far}, so their trombone has ended.`,
+  );
 }
 
 async function night(stage: Stage, say: Say): Promise<void> {
   const inPhase = async (wanted: HostStandby["phase"]): Promise<readonly string[]> =>
     (await stage.standbys()).flatMap(({ host, phase }) => (phase === wanted ? [host] : []));
   await stage.testWakeUps();
-  say("In the evening, the load falls to a fifth. Automatic standby is on.");
+  await say("In the evening, the load falls to a fifth. Automatic standby is on.");
   stage.setLoad(0.2);
   await stage.withAutomatic("power", async () => {
     const host = await stage.until("a host in standby", async () => (await inPhase("asleep"))[0]);
-    say(`Trunkline has emptied ${host} and turned it off. The other hosts keep room for a failure.`);
-    say("In the morning, the hours for standby end.");
+    await say(`Trunkline has emptied ${host} and turned it off. The other hosts keep room for a failure.`);
+    await say(`Without Trunkline, ${host} would run almost idle all night.`);
+    await say("In the morning, the hours for standby end.");
     const otherDay = new Date(Date.parse(stage.clock.timestamp()) + 3 * 86_400_000)
       .toUTCString()
       .slice(0, 3)
@@ -148,7 +165,7 @@ async function night(stage: Stage, say: Say): Promise<void> {
     await stage.withSetting("power.hours", [otherDay], async () => {
       await stage.until("the wake-up", async () => (await inPhase("awake")).includes(host));
     });
-    say(`Trunkline has woken ${host}, and tested that its VLANs still arrive before it gets VMs.`);
+    await say(`Trunkline has woken ${host}, and tested that its VLANs still arrive before it gets VMs.`);
   });
   stage.setLoad(1);
 }
@@ -162,23 +179,24 @@ async function failure(stage: Stage, say: Say): Promise<void> {
       "failover protection",
       async () => (await service.failover.checkedStatus()).verdict?.state === "good",
     );
-    say(`Automatic failover is on. ${host} loses its power, with ${countText(vms.length, "VM")}.`);
+    await say(`Automatic failover is on. ${host} loses its power, with ${countText(vms.length, "VM")}.`);
     const startedMs = clock.nowMs();
     cluster.turnOff(host);
     try {
-      say(
+      await say(
         "A VM must never run twice, so Trunkline waits until the host's management controller proves that it is off.",
       );
+      await say(`Without Trunkline, the VMs of ${host} would stay off until somebody starts them elsewhere.`);
       const newHostOf = (vm: string): string | undefined => cluster.runningOn(vm)[0];
       await stage.until("the restarts", async () => vms.every((vm) => newHostOf(vm) !== undefined));
       const places = vms.map((vm) => `${vm} on ${newHostOf(vm)}`).join(", ");
-      say(`After ${durationText(clock.nowMs() - startedMs)}, all run again: ${places}.`);
+      await say(`After ${durationText(clock.nowMs() - startedMs)}, all run again: ${places}.`);
     } finally {
       cluster.supply(host).turnOn();
     }
     await stage.until(`the return of ${host}`, async () =>
       service.failover.status().hosts.every((one) => one.host !== host),
     );
-    say(`${host} has its power again, and rejoins the cluster without VMs.`);
+    await say(`${host} has its power again, and rejoins the cluster without VMs.`);
   });
 }

@@ -9,7 +9,7 @@ const visitMs = 15_000;
 
 const adjust = (config: ServiceConfig): ServiceConfig => ({
   ...config,
-  observe: { ...config.observe, intervalMs: 5_000 },
+  observe: { ...config.observe, intervalMs: visitMs },
   power: { ...config.power, intervalMs: 2 * visitMs, sleepWindowMs: 2 * visitMs },
 });
 

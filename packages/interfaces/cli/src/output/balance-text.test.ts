@@ -42,12 +42,14 @@ const plan: BalancePlan = {
 
 it("the text of a balance plan contains the score with its parts, the hosts, each migration with its reason, and skipped hosts", () => {
   expect(terminalText(balanceText(plan, true)).split("\n")).toEqual([
-    "1 migration recommended at threshold 3; balance score 76.8, afterwards 96.1",
-    "  web-01 from ada to grace: gains 96.8 points (level 2), costs 0.4, takes 9.1 s",
+    "1 migration recommended at threshold 3",
+    expect.stringMatching(/^  web-01 from ada to grace: takes 9.1 s, pauses the VM for \d+ ms$/),
     "      124 % of the threads of ada are asked for",
+    "      gains 96.8 points and costs 0.4; recommended from threshold 2",
     "  broken   rule db-pair",
     "      vm1, vm2 on ada",
     "  skipped  ada: no move helps",
+    "  balance score, of 100: 76.8, afterwards 96.1",
     "  best possible score: 99.2",
     "  points lost to contention: 10.1, afterwards 0.0",
     "  points lost to headroom: 13.1, afterwards 3.9",
@@ -57,6 +59,10 @@ it("the text of a balance plan contains the score with its parts, the hosts, eac
     "ada    124 %   79 %    25 %   25 %   64.6   93.4",
     "grace   20 %   65 %    25 %   25 %  100.0   97.5  grace is in maintenance",
   ]);
+});
+
+it("points appear only on request", () => {
+  expect(terminalText(balanceText(plan))).not.toMatch(/points|score/i);
 });
 
 it("a cluster without hosts has no score", () => {

@@ -1,6 +1,6 @@
-import { commandLine, countText, effectText, tableLines } from "@trunkline/model";
+import { commandLine, countText, effectText, moveCostText, planCostText, tableLines } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
-import { percent, roughly } from "./units.ts";
+import { percent } from "./units.ts";
 import type { Lines } from "./lines.ts";
 
 export function balanceText(plan: BalancePlan, verbose = false): Lines {
@@ -10,35 +10,37 @@ export function balanceText(plan: BalancePlan, verbose = false): Lines {
   const change = (before: number, after: number): string =>
     hasMoves ? `${points(before)}, afterwards ${points(after)}` : points(before);
   const details = [
+    `  balance score, of 100: ${change(score.before, score.after)}`,
     `  best possible score: ${points(score.bound)}`,
     ...terms.map(({ name, before, after }) => `  points lost to ${name}: ${change(before, after)}`),
     ...(network === undefined ? [] : [`  points lost to traffic: ${change(network.before, network.after)}`]),
     `  migrations at the thresholds 1 to 5: ${movesByThreshold.join(", ")}`,
   ];
+  const price = planCostText(plan);
   const count = hasMoves ? countText(moves.length, "migration") : "no migration";
   return [
-    `${count} recommended at threshold ${threshold}; balance score ${change(score.before, score.after)}${hasMoves ? "" : " of 100"}`,
+    `${count} recommended at threshold ${threshold}${price === undefined ? "" : `; ${price}`}`,
     ...(plan.isIncomplete === true ? ["  further migrations are not checked yet"] : []),
-    ...movesText(plan),
+    ...movesText(plan, verbose),
     ...outcomesText(plan),
     ...held.map(({ host, why }) => `  skipped  ${host}: ${why}`),
     ...leftAlone.map(({ vms, why }) => `  left     ${countText(vms, "VM")} in place: ${why}`),
     ...(verbose ? details : []),
     "",
-    tableLines(hosts, hasMoves ? hostColumns : hostColumns.filter(({ title }) => title !== "AFTER")),
+    tableLines(hosts, hasMoves ? hostColumns : hostColumns.filter(({ title }) => title !== "AFTER"), verbose),
   ];
 }
 
-export function movesText({ moves }: BalancePlan): readonly string[] {
-  return moves.flatMap(({ name, source, target, gain, cost, mends, level, predicted, reason, effect }) => {
-    const gains = [
-      ...(mends.length === 0 || gain !== 0 ? [`${points(gain)} points`] : []),
-      ...mends.map((rule) => `rule ${rule}`),
-    ];
+export function movesText({ moves }: BalancePlan, verbose = false): readonly string[] {
+  return moves.flatMap((move) => {
+    const { name, source, target, gain, cost, mends, level, reason, effect } = move;
     return [
-      `  ${name} from ${source} to ${target}: gains ${gains.join(" and ")} (level ${level}), costs ${points(cost)}, takes ${roughly(predicted.totalMs)}`,
+      `  ${name} from ${source} to ${target}${mends.map((rule) => `, for rule ${rule}`).join("")}: ${moveCostText(move)}`,
       `      ${reason}`,
       ...(effect === undefined ? [] : [`      ${effectText(effect)}`]),
+      ...(verbose
+        ? [`      gains ${points(gain)} points and costs ${points(cost)}; recommended from threshold ${level}`]
+        : []),
     ];
   });
 }
@@ -98,8 +100,8 @@ const hostColumns = [
   { title: "AFTER", value: ({ after }: HostPressure) => percent(after.cpuRatio), isNumber: true },
   { title: "MEMORY", value: ({ before }: HostPressure) => percent(before.memoryRatio), isNumber: true },
   { title: "AFTER", value: ({ after }: HostPressure) => percent(after.memoryRatio), isNumber: true },
-  { title: "SCORE", value: ({ before }: HostPressure) => points(before.score), isNumber: true },
-  { title: "AFTER", value: ({ after }: HostPressure) => points(after.score), isNumber: true },
+  { title: "SCORE", value: ({ before }: HostPressure) => points(before.score), isNumber: true, isDetail: true },
+  { title: "AFTER", value: ({ after }: HostPressure) => points(after.score), isNumber: true, isDetail: true },
   { title: "", value: ({ closed, slowDisks }: HostPressure) => closed ?? slowDisks ?? "" },
 ] as const;
 

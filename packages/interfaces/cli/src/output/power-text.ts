@@ -76,7 +76,7 @@ function actionText({ host, reason, sleepMs, savesJ, costsJ, riskThreadS, vms }:
     ];
   return [
     `  put ${host} into standby for ${roughly(sleepMs)}: saves ${energy(savesJ)}, costs ${energy(costsJ)}`,
-    `      ${countText(vms, "VM")} would migrate away; risk ${decimal(riskThreadS)} thread-seconds`,
+    `      ${countText(vms, "VM")} would migrate away${riskThreadS < 0.05 ? "" : `; VMs might lack ${decimal(riskThreadS)} s of CPU time until it wakes`}`,
     `      ${reason.message}`,
   ];
 }

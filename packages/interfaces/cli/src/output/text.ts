@@ -13,7 +13,7 @@ import type {
   Unknown,
 } from "@trunkline/model";
 import { duration, factLines, percent, roughly, size } from "./units.ts";
-import { effectLines } from "./traffic-text.ts";
+import { networkFactLines } from "./traffic-text.ts";
 import { colours } from "./colours.ts";
 import type { Lines } from "./lines.ts";
 
@@ -124,7 +124,7 @@ export function reportText(report: MoveReport, verbose = false): Lines {
     ...cutOffLines(report),
     ...(isRefused ? [checkLines(checks, false)] : failure === null ? [] : [`  ${failure.message}`]),
     ...figureLines(report, verbose),
-    ...(outcome === "completed" ? effectLines(network) : []),
+    ...(outcome === "completed" || isRefused ? networkFactLines(report, verbose) : []),
     ...(verbose && network !== undefined ? networkLines(network) : []),
     ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
     ...(!verbose && wasRecorded(report)

@@ -1,16 +1,34 @@
-import { busiestLinkText, lastingEffectText, protocolText, samplingText, tableLines } from "@trunkline/model";
-import type { LinkHistory, NetworkReport, PlannedLink, TrafficStatus, VmTraffic } from "@trunkline/model";
+import {
+  busiestLinkText,
+  lastingEffectText,
+  networkFacts,
+  protocolText,
+  samplingText,
+  tableLines,
+} from "@trunkline/model";
+import type { LinkHistory, MovePreview, PlannedLink, TrafficStatus, VmTraffic } from "@trunkline/model";
 import { factLines, rate } from "./units.ts";
 import { paragraphs } from "./lines.ts";
 import type { Lines } from "./lines.ts";
+import { colours } from "./colours.ts";
 
 export const busiestLinkLines = (links: readonly PlannedLink[] | undefined): readonly string[] =>
   factLines([["Busiest link", busiestLinkText(links)]]);
 
-export const effectLines = (network: NetworkReport | undefined): readonly string[] =>
-  network === undefined
-    ? []
-    : [...busiestLinkLines(network.loads), ...factLines([["Lasting effect", lastingEffectText(network)]])];
+const factColours = { pass: colours.green, warn: colours.yellow, block: colours.red, unknown: colours.cyan } as const;
+
+/** The lines VLAN, Uplink and Gateway. A migration that was never checked has none. */
+export function networkFactLines(report: MovePreview, verbose: boolean): readonly string[] {
+  const { network, outcome } = report;
+  if (network === undefined) return [];
+  const rows = networkFacts(report).map(({ title, severity, figure, detail, step }) => {
+    const next = step === undefined ? "" : `; to find out: ${step}`;
+    return [title, `${factColours[severity](figure)}: ${detail}${next}`] as const;
+  });
+  // The line of the gateway has the effect between the sites.
+  const hasEffect = outcome !== "refused" && (verbose || network.effect?.isBetweenSites === false);
+  return factLines([...rows, ["Lasting effect", hasEffect ? lastingEffectText(network) : undefined]]);
+}
 
 export function peersText(traffic: VmTraffic, verbose = false): Lines {
   const { peers } = traffic;

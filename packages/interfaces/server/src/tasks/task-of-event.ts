@@ -180,7 +180,7 @@ function diskMovePart({ move, vm, vmName, disk, to, phase, why }: EventOf<"disk-
 function vmPart({ vm, vmName, host, change, power, isResumed }: EventOf<"vm">): Part {
   const object = vmObject(vm, vmName);
   if (change === "appeared") return { title: "VM appeared", object, result: `On ${host}` };
-  if (change === "gone") return { title: "VM disappeared", object, result: `From ${host}` };
+  if (change === "gone") return { title: "VM left its host", object, result: `From ${host}` };
   return { title: isResumed ? "VM resumed" : powerTitles[power], object, result: `On ${host}` };
 }
 

@@ -104,25 +104,50 @@ function trombonesOf(
 ): readonly Trombone[] {
   const tracksOf = sharedTracks(index, pathsOf(index), placement);
   return flows.flatMap((flow) => {
-    if (flow.measured?.isRouted !== true) return [];
-    const [{ forward, reverse }, { sentBps, receivedBps }] = [tracksOf(flow), flow.measured.steady];
+    if (flow.measured?.isRouted === false) return [];
+    const { forward, reverse } = tracksOf(flow);
+    const { sentBps = flow.rateBps, receivedBps = flow.reverseRateBps ?? 0 } = flow.measured?.steady ?? {};
     const [there, back] = [hairpinOf(index, forward), hairpinOf(index, reverse)];
     const hairpin = there ?? back;
     return hairpin === undefined ? [] : [{ ...hairpin, flow, bps: (there ? sentBps : 0) + (back ? receivedBps : 0) }];
   });
 }
 
+const isMeasured = ({ measured }: Flow): boolean => measured !== undefined;
+
+export interface TrombonePath extends Hairpin {
+  /** The largest first. */
+  readonly flows: readonly Flow[];
+  readonly bps: number;
+  readonly title: string;
+  readonly why: string;
+}
+
+/** Returns the trombones of measured and described flows, one for each link and the largest first. */
+export function trombonePaths(fabric: FabricIndex, placement?: MoveSituation["placement"]): readonly TrombonePath[] {
+  const index = trafficIndex(fabric);
+  return notableOf(trombonesOf(index, flowsInOrder(index), placement))
+    .map(({ first: { flow, ...hairpin }, largest, bps }) => ({
+      ...hairpin,
+      bps,
+      flows: largest.map((one) => one.flow),
+      title: `a trombone between ${flow.from} and ${flow.to}${largest.length === 1 ? "" : `, and ${countText(largest.length - 1, "other pair")}`}`,
+      why: `${rateText(bps)} ${hairpinText(hairpin)}`,
+    }))
+    .toSorted((one, other) => other.bps - one.bps);
+}
+
 export const measuredTrombones = (index: FabricIndex): readonly Finding[] =>
-  index.fabric.measured === undefined ? [] : findingsOf(trombonesOf(index, flowsInOrder(index)), "");
+  index.fabric.measured === undefined ? [] : findingsOf(trombonesOf(index, flowsInOrder(index).filter(isMeasured)), "");
 
 export function measuredTromboneOf(fabric: FabricIndex, vm: string): string | undefined {
   const index = trafficIndex(fabric);
-  return findingsOf(trombonesOf(index, flowsOfEndpoints(index, [vm])), "")[0]?.message;
+  return findingsOf(trombonesOf(index, flowsOfEndpoints(index, [vm]).filter(isMeasured)), "")[0]?.message;
 }
 
 /** Leaves out trombones between sites, which `tromboneMoves` reports. */
 export function newTrombones(index: FabricIndex, { placement, flowsOf }: MoveSituation): readonly Finding[] {
-  const flows = [...new Set([...placement.keys()].flatMap(flowsOf))];
+  const flows = [...new Set([...placement.keys()].flatMap(flowsOf))].filter(isMeasured);
   const before = new Set(trombonesOf(index, flows).map(({ flow }) => flow));
   const added = trombonesOf(index, flows, placement).filter(
     ({ flow, isBetweenSites }) => !isBetweenSites && !before.has(flow),
@@ -130,14 +155,20 @@ export function newTrombones(index: FabricIndex, { placement, flowsOf }: MoveSit
   return findingsOf(added, "after the migration, ");
 }
 
-function findingsOf(trombones: readonly Trombone[], when: string): readonly Finding[] {
-  return [...grouped(trombones, hairpinText)].flatMap(([text, own]): readonly Finding[] => {
+/** Groups the trombones by their link, and leaves out the groups with little traffic. */
+function notableOf(trombones: readonly Trombone[]) {
+  return [...grouped(trombones, hairpinText)].flatMap(([text, own]) => {
     const bps = own.reduce((sum, one) => sum + one.bps, 0);
     const largest = own.toSorted((one, other) => other.bps - one.bps);
     const [first] = largest;
-    if (first === undefined || bps < defaultPolicy.tromboneRateBps) return [];
+    return first === undefined || bps < defaultPolicy.tromboneRateBps ? [] : [{ text, first, largest, bps }];
+  });
+}
+
+function findingsOf(trombones: readonly Trombone[], when: string): readonly Finding[] {
+  return notableOf(trombones).flatMap(({ text, first, largest, bps }): readonly Finding[] => {
     const { from, to, flow } = first;
-    const more = own.length === 1 ? "" : ` and of ${countText(own.length - 1, "other pair")}`;
+    const more = largest.length === 1 ? "" : ` and of ${countText(largest.length - 1, "other pair")}`;
     return [
       {
         rule: "trombone-egress",

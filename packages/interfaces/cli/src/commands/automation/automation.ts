@@ -6,7 +6,7 @@ import { withClient } from "../../access/open-client.ts";
 import type { GlobalOptions } from "../../context.ts";
 import { note, printJson, printText } from "../../output/print.ts";
 import { localTime } from "../../output/units.ts";
-import { titledVerdict } from "../../output/verdict-text.ts";
+import { stepLines } from "../../output/verdict-text.ts";
 
 export function addAutomationCommands(program: Command): void {
   const automation = program.command("automation").description("set up, pause and resume automatic migrations");
@@ -20,12 +20,8 @@ export function addAutomationCommands(program: Command): void {
         { acts: false, needsService: true },
         async ({ client }) => await client.call("automation.checklist", {}, { signal: requestTimeout("long") }),
       );
-      const lines = items.flatMap((step) => [
-        titledVerdict(step),
-        ...(step.state === "good" ? [] : [`  ${step.command}`]),
-      ]);
       if (options.json === true) printJson({ steps: items });
-      else printText(lines);
+      else printText(items.map(stepLines));
     });
   automation
     .command("show")
@@ -42,7 +38,7 @@ export function addAutomationCommands(program: Command): void {
         options,
       );
       if (options.json !== true)
-        note("Show the levels of balancing, failover and standby with: trunkline automation checklist");
+        note("Show the modes of balancing, failover and standby with: trunkline automation checklist");
     });
   automation
     .command("pause")

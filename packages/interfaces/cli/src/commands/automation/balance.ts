@@ -40,7 +40,7 @@ export function addBalanceCommand(program: Command): void {
   program
     .command("balance")
     .alias("drs")
-    .description("recommend migrations that spread the load")
+    .description("recommend migrations that relieve hosts and links")
     .option(
       "--threshold <1|2|3|4|5>",
       "migration threshold, from 1 (only migrations for rules) to 5 (also those with a small gain) (default: the setting balance.threshold; with --from 3)",

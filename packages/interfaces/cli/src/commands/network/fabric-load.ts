@@ -7,9 +7,10 @@ import { freshSnapshot } from "../../access/fresh-snapshot.ts";
 import { withClient } from "../../access/open-client.ts";
 import { movesOf, openFabric, readText } from "../../fabric/open-fabric.ts";
 import type { FabricOptions } from "../../fabric/open-fabric.ts";
-import { printJson, printText } from "../../output/print.ts";
+import { note, printJson, printText } from "../../output/print.ts";
 import { duration, percent, rate } from "../../output/units.ts";
 import type { Lines } from "../../output/lines.ts";
+import { requestTimeout } from "../../access/request-timeout.ts";
 
 interface LoadOptions extends FabricOptions {
   readonly moves?: string;
@@ -36,7 +37,9 @@ export function addFabricLoadCommand(fabric: Command): void {
 async function load(options: LoadOptions): Promise<void> {
   const fabric = await openFabric(options);
   const index = indexFabric(fabric);
-  const moves = loadsOf(options.moves, fabric);
+  const asked = loadsOf(options.moves, fabric);
+  const isLive = options.file === undefined && options.moves?.includes("=") === true;
+  const moves = isLive ? await asPredicted(asked, options) : asked;
   const report = linkLoads(index, { moves });
   const talkers = options.top === undefined ? [] : topTalkers(await snapshotOf(options), options.top);
   const timeline = moves.length === 0 ? null : loadOverTime(index, { moves });
@@ -64,6 +67,25 @@ async function load(options: LoadOptions): Promise<void> {
     ...uncounted(report.uncountedFlows.before.length),
     ...(options.top === undefined ? [] : [talkerText(talkers)]),
   ]);
+}
+
+/** Gives each migration the size and rate of its dry run. Without a prediction, it takes all the room of its links. */
+async function asPredicted(moves: readonly MoveLoad[], options: LoadOptions): Promise<readonly MoveLoad[]> {
+  return await withClient(options, { acts: false }, async ({ client }) => {
+    const predicted: MoveLoad[] = [];
+    for (const move of moves) {
+      const body = { vm: move.endpoint, target: move.target, dryRun: true };
+      const answer = await client
+        .call("moves.create", { body }, { signal: requestTimeout("long") })
+        .catch((error: unknown) => {
+          if (!(error instanceof TrunklineError)) throw error;
+          note(`the figures of ${move.endpoint} are upper bounds, because its dry run failed: ${error.message}`);
+        });
+      const { bytes = 0, totalMs = 0 } = (answer && "outcome" in answer ? answer.predicted : null) ?? {};
+      predicted.push(bytes > 0 && totalMs > 0 ? { ...move, bytes, maxRateBps: (bytes * 8_000) / totalMs } : move);
+    }
+    return predicted;
+  });
 }
 
 interface Talker {

@@ -3,6 +3,8 @@
  * records to the SAN. The figures come from the client, the guest, the SAN's backing file, the switches and both
  * hypervisors.
  */
+import { setTimeout as pause } from "node:timers/promises";
+import type { Client } from "@trunkline/api";
 import { openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { TrunklineError, hostName } from "@trunkline/model";
@@ -14,6 +16,8 @@ import { note, printText } from "../../output/print.ts";
 import { progressPrinter } from "../../output/progress.ts";
 import { findingLines, reportText } from "../../output/text.ts";
 import type { Lines } from "../../output/lines.ts";
+import { requestTimeout } from "../../access/request-timeout.ts";
+import { migrateWithoutVlan } from "./demo-refusal.ts";
 
 export interface DemoMove {
   readonly vm: string;
@@ -35,20 +39,38 @@ export interface DemoMove {
   readonly predicted: { readonly totalMs: number; readonly downtimeMs: number } | null;
 }
 
+const limits = { counterPollMs: 1_000, counterPolls: 30 } as const;
 const vmName = "vm1";
 
 export async function runDemo(
   options: GlobalOptions & { lab: string },
   count: number,
-): Promise<{ moves: readonly DemoMove[]; holds: boolean }> {
+): Promise<{ moves: readonly DemoMove[]; refusal: MoveReport | null; holds: boolean }> {
   const lab = openLab(options.lab);
-  const moves: DemoMove[] = [];
-  for (let number = 1; number <= count; number += 1) {
-    const move = await moveOnce(lab, options, `migration ${number} of ${count}`);
-    moves.push(move);
-    if (move.outcome !== "completed") break;
+  return await withClient(options, { acts: true }, async ({ client }) => {
+    await linksCounted(client);
+    const moves: DemoMove[] = [];
+    for (let number = 1; number <= count; number += 1) {
+      const move = await moveOnce(lab, client, options, `migration ${number} of ${count}`);
+      moves.push(move);
+      if (move.outcome !== "completed") break;
+    }
+    const last = moves.at(-1);
+    if (last?.outcome !== "completed") return { moves, refusal: null, holds: false };
+    const refusal = await migrateWithoutVlan(client, vmName, hostName(last.source));
+    if (options.json !== true) printText(reportText(refusal, options.verbose));
+    return { moves, refusal, holds: moves.every(holds) && refusal.outcome === "refused" };
+  });
+}
+
+/** The load of a link needs two readings of its counters. Without them, the migrations report it as unknown. */
+async function linksCounted(client: Client): Promise<void> {
+  note("measuring the traffic on the uplinks, for about 15 s");
+  for (let poll = 0; poll < limits.counterPolls; poll += 1) {
+    const { links = [] } = await client.call("snapshot.show", { query: { fresh: true } }, { signal: requestTimeout() });
+    if (links.some(({ measured }) => measured !== undefined)) return;
+    await pause(limits.counterPollMs);
   }
-  return { moves, holds: moves.length === count && moves.every(holds) };
 }
 
 const holds = (move: DemoMove): boolean =>
@@ -60,7 +82,7 @@ const holds = (move: DemoMove): boolean =>
   move.announceFrames >= 1 &&
   move.memoryErrors === 0;
 
-async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promise<DemoMove> {
+async function moveOnce(lab: Lab, client: Client, options: GlobalOptions, title: string): Promise<DemoMove> {
   const { vms, hosts } = await lab.status();
   const source = vms.find((vm) => vm.name === vmName)?.host;
   const target = hosts.find((host) => host.name !== source)?.name;
@@ -74,11 +96,7 @@ async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promis
   const printer = progressPrinter({ verbose: options.verbose === true });
   const spec = { vm: vmName, target: hostName(target) };
   const never = new AbortController().signal;
-  const report = await withClient(
-    options,
-    { acts: true },
-    async ({ client }) => await requestAndFollow(client, spec, printer, never),
-  );
+  const report = await requestAndFollow(client, spec, printer, never);
   printer.end();
 
   const after = await guestStatus(lab, true);

@@ -146,9 +146,9 @@ export function addLabCommands(program: Command): void {
       const name = nameOf(options);
       if (!/^[1-9]\d{0,3}$/.test(options.moves ?? "2"))
         throw new TrunklineError("usage.invalid", `--moves ${options.moves} is not a number of migrations`);
-      await up(name, "two-hosts");
-      const { moves, holds } = await runDemo({ ...options, lab: name }, Number(options.moves ?? "2"));
-      if (options.json === true) printJson({ moves });
+      await up(name, "quickstart");
+      const { moves, refusal, holds } = await runDemo({ ...options, lab: name }, Number(options.moves ?? "2"));
+      if (options.json === true) printJson({ moves, refusal });
       process.exitCode = holds ? exitCode.success : exitCode.failed;
     });
 
@@ -164,12 +164,21 @@ export function addLabCommands(program: Command): void {
     });
 }
 
+/** `lab up` and `lab demo` each accept the lab that the other has built. */
+const smallLabs = ["two-hosts", "quickstart"];
+
 async function up(name: string, topology: string, hasAgents = false): Promise<void> {
   const interrupt = interruptSignal(() => {
     note("interrupted; remove the incomplete lab with: trunkline lab down");
   });
   try {
     await labUp({ name, topology, hasAgents, log: note, signal: interrupt.signal });
+  } catch (error) {
+    const built =
+      error instanceof LabError && error.code === "lab.topology-changed" ? error.details?.["built"] : undefined;
+    const twin = smallLabs.find((other) => other === built && other !== topology);
+    if (twin === undefined || !smallLabs.includes(topology)) throw error;
+    await labUp({ name, topology: twin, hasAgents, log: note, signal: interrupt.signal });
   } finally {
     interrupt.release();
   }

@@ -15,7 +15,7 @@ import { choiceText } from "../../output/choice-text.ts";
 import { cheaperLine, checkLines, predictionLines, readyText, reportText, shortId } from "../../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
-import { effectLines } from "../../output/traffic-text.ts";
+import { networkFactLines } from "../../output/traffic-text.ts";
 import { colours } from "../../output/colours.ts";
 import type { Lines } from "../../output/lines.ts";
 
@@ -131,10 +131,10 @@ function previewText(preview: MovePreview, verbose: boolean): Lines {
   const isRefused = outcome === "refused";
   return [
     isRefused ? `${vm} ${colours.red("cannot migrate")} to ${target}; nothing was changed` : readyText(preview),
+    ...networkFactLines(preview, verbose),
     ...(checks.length === 0 ? [] : [checkLines(checks, verbose)]),
     ...(predicted === null || (isRefused && !verbose) ? [] : predictionLines(predicted, verbose)),
     ...(predicted?.transport === undefined || isRefused ? [] : [`  transport: ${transportText(predicted.transport)}`]),
-    ...(isRefused ? [] : effectLines(preview.network)),
     ...(freeMemory === undefined ? [] : [`  ${freeMemoryText(freeMemory, source)}`, `    ${freeMemory.fix}`]),
     ...(cheaper === undefined ? [] : [cheaperLine(cheaper)]),
     ...(choice === undefined ? [] : [choiceText(target, choice, verbose || isRefused)]),
