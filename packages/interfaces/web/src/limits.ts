@@ -28,11 +28,6 @@ export const limits = {
   replayMigrations: 200,
   /** Maximum number of running and queued migrations whose state is shown on the maintenance page. */
   evacuatedVms: 500,
-  /**
-   * Time after a migration in which changes of its VM still belong to it. Hosts are polled at intervals, so changes
-   * appear late.
-   */
-  lateEventMs: 30_000,
   historyPageSize: 50,
   migrationRefreshMs: 2_000,
   /** Pause in typing after which a filter is written to the address. */
@@ -46,9 +41,7 @@ export const limits = {
   preloadDelayMs: 1_000,
   shortcutMs: 1_000,
   streamRetryMs: 10_000,
-  /**
-   * Maximum number of recommendations on the Overview. Calculating more takes the service of a large cluster seconds.
-   */
+  /** Maximum number of recommendations that a summary counts. More take the service of a large cluster seconds. */
   overviewMigrations: 10,
   /** VMs per page. Longer lists make typing into the filter slow. */
   vmsPerPage: 100,
@@ -62,6 +55,14 @@ export const limits = {
   /** Time for which the result of an action on many VMs stays visible. */
   bulkResultMs: 600_000,
   vmsOnMap: 1_000,
+  /** If the summary of the map has more hosts than this, it draws them small and without their VMs. */
+  hostsWithVms: 6,
+  networksOnMap: 4,
+  /** Flows of one trombone whose paths are drawn. */
+  flowsOnMap: 20,
+  /** Number of full links, and of measured flows, that get a label. */
+  labelsOnMap: 3,
+  labelsPerPlace: 2,
   /** If there are more hosts than this, the zoomed-out map shows racks instead of hosts. */
   hostsZoomedOut: 60,
   /** Maximum number of rows in tables of links and trunks, because browsers render longer tables slowly. */

@@ -36,7 +36,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
   return await withServer(server, signal, async (service) => {
     log(`first visits: ${load.visits} to the list of VMs, ${load.visits} to the Overview`);
     const firstListMs = await firstLists(browser, service, load, "/vms");
-    const overviewMs = await firstLists(browser, service, load, "/");
+    const overviewMs = await firstLists(browser, service, load, "/", 1, ".react-flow__node");
     log("restart plan of a host, storage pools");
     const restartMs = await firstLists(browser, service, load, "/high-availability", 2);
     const storageMs = await firstLists(browser, service, load, "/storage");
@@ -69,7 +69,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
       },
       bars: [
         atMost("the first list of VMs, median of first visits", lists.vms, "ms", 2_000),
-        atMost("the Overview's list of hosts, median of first visits", lists.overview, "ms", 2_000),
+        atMost("the Overview's map, median of first visits", lists.overview, "ms", 2_000),
         atMost("the list follows a key, p95", filterP95Ms, "ms", 100),
         atMost("the plan for all VMs after a click on “Select all”, median", quantile(planMs, 0.5), "ms", 3_000),
         atMost("the restart plan of the first host, median of first visits", quantile(restartMs, 0.5), "ms", 5_000),
@@ -82,7 +82,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
       table: tableOf([
         ["", "median", "slow"],
         ["first list of VMs, ms", lists.vms.toFixed(0), quantile(firstListMs, 1).toFixed(0)],
-        ["first list of the Overview, ms", lists.overview.toFixed(0), quantile(overviewMs, 1).toFixed(0)],
+        ["map of the Overview, ms", lists.overview.toFixed(0), quantile(overviewMs, 1).toFixed(0)],
         ["list after a key in its filter, ms", quantile(filterMs, 0.5).toFixed(0), filterP95Ms.toFixed(0)],
         ["plan for all VMs, ms", quantile(planMs, 0.5).toFixed(0), quantile(planMs, 1).toFixed(0)],
         ["first restart plan, ms", quantile(restartMs, 0.5).toFixed(0), quantile(restartMs, 1).toFixed(0)],

@@ -10,8 +10,8 @@ type PageVariables = typeof globalThis & { readonly firstRowsMs?: number; readon
 /** A frame is painted after its animation callbacks, so the callback of the next frame runs after painting. */
 const painted = "requestAnimationFrame(() => requestAnimationFrame(() => { RECORD }))";
 
-const measureFirstRows = (tables: number): string => `new MutationObserver((_, observer) => {
-  if (document.querySelectorAll("tbody:has(tr)").length < ${tables}) return;
+const measureFirstRows = (selector: string, tables: number): string => `new MutationObserver((_, observer) => {
+  if (document.querySelectorAll(${JSON.stringify(selector)}).length < ${tables}) return;
   observer.disconnect();
   ${painted.replace("RECORD", "globalThis.firstRowsMs = performance.now();")};
 }).observe(document, { childList: true, subtree: true });`;
@@ -22,10 +22,11 @@ export async function firstLists(
   { visits }: Load,
   address: string,
   tables = 1,
+  selector = "tbody:has(tr)",
 ): Promise<readonly number[]> {
   const figures: number[] = [];
   for (let count = 0; count < visits; count += 1) {
-    await using visitor = await visit(browser, server, measureFirstRows(tables));
+    await using visitor = await visit(browser, server, measureFirstRows(selector, tables));
     await visitor.page.goto(address);
     // Content Security Policy forbids evaluating strings, so this must be a function.
     const found = await visitor.page.waitForFunction(() => (globalThis as PageVariables).firstRowsMs);

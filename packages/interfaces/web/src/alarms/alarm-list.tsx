@@ -1,5 +1,6 @@
 import type { Alarm, AlarmObject } from "@trunkline/model";
 import { Button } from "@patternfly/react-core";
+import type { ReactNode } from "react";
 import { useNavigate } from "react-router";
 import { ActButton } from "../controls/act-button.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
@@ -21,6 +22,7 @@ const pageOf = ({ id, kind, move, vm, host }: Alarm): string => {
   if (kind === "move-failed" && move !== undefined) return `/moves/${move}`;
   if (kind === "update-paused" || kind === "update-failed") return "/updates";
   if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
+  if (kind === "network-missing") return "/fabric";
   if (kind === "storage-filling") return "/storage";
   if (kind === "notification-failed") return "/settings";
   if (vm !== undefined) return `/vms/${vm}`;
@@ -39,35 +41,46 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
   return (
     <div className="tl-object-alarms">
       <Panel title="Alarms" beside={<ScreenLink to={history}>Alarm history</ScreenLink>}>
-        <AlarmList {...{ items }} />
+        <ul className="tl-troubles">
+          {items.map((alarm) => (
+            <AlarmItem key={alarm.id} alarm={alarm} />
+          ))}
+        </ul>
       </Panel>
     </div>
   );
 }
 
-export function AlarmList({ items }: { readonly items: readonly Alarm[] }) {
+/** @param title replaces the link to the alarm's page, which then follows as its action. */
+export function AlarmItem({ alarm, title }: { readonly alarm: Alarm; readonly title?: ReactNode }) {
+  const [why = "", ...fix] = alarm.why.split(". Fix: ");
   return (
-    <ul className="tl-troubles">
-      {items.map((alarm) => (
-        <li key={alarm.id} data-severity={alarm.severity}>
-          <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
-          <ScreenLink to={pageOf(alarm)}>{sentence(alarm.title)}</ScreenLink>
-          <span className="tl-subtle">
-            {alarm.hasFix === true ? "Trunkline can fix this." : sentence(alarm.why)}
-            {alarm.since !== null && (
-              <>
-                {" "}
-                (<Age at={alarm.since} />)
-              </>
-            )}
-          </span>
-          <span className="tl-troubles__actions">
-            {alarm.hasFix === true && <FixButton alarm={alarm} />}
-            <Acknowledgement alarm={alarm} />
-          </span>
-        </li>
-      ))}
-    </ul>
+    <li data-severity={alarm.severity}>
+      <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
+      {title ?? <ScreenLink to={pageOf(alarm)}>{sentence(alarm.title)}</ScreenLink>}
+      <span className="tl-subtle">
+        {alarm.hasFix === true ? "Trunkline can fix this." : sentence(why)}
+        {alarm.since !== null && (
+          <>
+            {" "}
+            (<Age at={alarm.since} />)
+          </>
+        )}
+      </span>
+      {fix.length > 0 && (
+        <span>
+          <strong>Fix:</strong> {fix.join(". Fix: ")}
+        </span>
+      )}
+      <span className="tl-troubles__actions">
+        {alarm.hasFix === true ? (
+          <FixButton alarm={alarm} />
+        ) : (
+          title !== undefined && <ScreenLink to={pageOf(alarm)}>Open</ScreenLink>
+        )}
+        <Acknowledgement alarm={alarm} />
+      </span>
+    </li>
   );
 }
 

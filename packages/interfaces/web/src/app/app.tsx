@@ -1,6 +1,6 @@
 import { QueryClientProvider } from "@tanstack/react-query";
 import { Suspense, useState } from "react";
-import { Link, Navigate, RouterProvider, createBrowserRouter, useRouteError } from "react-router";
+import { Link, Navigate, RouterProvider, createBrowserRouter, useLocation, useRouteError } from "react-router";
 import { createBriefClient, fetchTransport } from "@trunkline/api";
 import { messageOf } from "@trunkline/model";
 import { ServiceContext } from "../data/service.ts";
@@ -31,6 +31,7 @@ const makeRouter = () =>
           return { path, element, errorElement: <BrokenPage /> };
         }),
         { path: "/login", element: <Navigate to="/" replace /> },
+        { path: "/topology", element: <ToMap /> },
         { path: "*", element: <UnknownPage /> },
       ],
     },
@@ -57,6 +58,13 @@ export function App() {
       </QueryClientProvider>
     </ServiceContext>
   );
+}
+
+/** Links to /topology open the map of the Overview, by default with the load of the links. */
+function ToMap() {
+  const search = new URLSearchParams(useLocation().search);
+  if (!search.has("layer")) search.set("layer", "load");
+  return <Navigate to={`/?${search.toString()}`} replace />;
 }
 
 function UnknownPage() {

@@ -10,7 +10,11 @@ export interface ScreenEntry {
   /** Help page in docs/, without `.md`. */
   readonly help: string;
   /** Position in the navigation, lowest first. Screens without it are reached only by links. */
-  readonly nav?: { readonly order: number };
+  readonly nav?: {
+    readonly order: number;
+    /** Entry of the navigation. Screens with the same one are its tabs. Absent: only the search lists the screen. */
+    readonly section?: string;
+  };
   /** Address of the page above this one, if the own address does not begin with it. Breadcrumbs show it. */
   readonly within?: string;
   /** Navigation and search omit the screen if all hosts belong to managers, which do this work themselves. */
@@ -20,6 +24,7 @@ export interface ScreenEntry {
   readonly commands?: readonly {
     readonly label: string;
     readonly address: string;
+    readonly keys?: string;
     readonly alsoCalled?: readonly string[];
   }[];
 }

@@ -100,7 +100,7 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       for (const label of ["Password", "Repeat the password"]) await fill(label, "a long enough password");
       await step("administrator");
       await click("Create administrator");
-      await page.getByText("Add the switches").waitFor();
+      await page.getByText("A migration needs two hosts").waitFor();
       await step("first-steps");
 
       await follow("Add host");
@@ -128,7 +128,8 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
         await follow(host === "kvm1" ? "Add another host" : "first steps");
       }
 
-      await page.getByText("0 of 2 hosts").waitFor();
+      await page.getByText("Other steps").click();
+      await page.getByText(/storage lease for kvm1 and kvm2$/).waitFor();
       await step("remaining-steps");
       await follow("Add switch");
       await fill("Name", "lab-switch");
@@ -170,7 +171,8 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       await page.getByText("reports that kvm2 is on").waitFor();
 
       await follow("Overview");
-      await page.getByText("1 of 2 hosts").waitFor();
+      await page.getByText("Other steps").click();
+      await page.getByText(/storage lease for kvm1$/).waitFor();
       await follow("Choose a VM");
       await follow("app1");
       await click("Migrate");

@@ -101,7 +101,7 @@ test("the search finds VMs, addresses, actions and screens with the keyboard", a
   await page.keyboard.press("ArrowDown");
   await page.getByRole("option", { name: "barbara maintenance", selected: true }).waitFor();
   await page.keyboard.press("Escape");
-  await ask("drs", /^Go to Recommendations/);
+  await ask("drs", /^Go to Balancing/);
   await page.keyboard.press("Escape");
   await ask("pause", /^Pause automation/);
   await page.keyboard.press("Enter");
@@ -114,7 +114,7 @@ test("a service without hosts shows the first steps", async () => {
   await using open = await openPage(stage.browser, fresh);
   const { page, faults } = open;
   await logIn(page, fresh.adminToken);
-  await page.getByText("Add the switches").waitFor();
+  await page.getByText("A migration needs two hosts").waitFor();
   await page.getByText("LIVE").waitFor();
   await expectAccessible(page);
   await page.getByRole("link", { name: "Add host" }).click();

@@ -67,3 +67,18 @@ export function mouseOf({ keyboard }: Page): InputDevice {
     },
   };
 }
+
+/** The entry of the navigation under which a screen is a tab. */
+const sections: Readonly<Record<string, string>> = {
+  Balancing: "Automation",
+  Standby: "Automation",
+  Rules: "Automation",
+  "Tasks and events": "Activity",
+};
+
+export async function navigateTo(page: Page, press: (target: Locator) => Promise<void>, name: string): Promise<void> {
+  const follow = async (navigation: string, link: string): Promise<void> =>
+    await press(page.getByRole("navigation", { name: navigation }).getByRole("link", { name: link, exact: true }));
+  await follow("Screens", sections[name] ?? name);
+  if (name in sections) await follow("Tabs", name);
+}

@@ -15,6 +15,7 @@ import type { DialogPlace } from "./dialogs.fixture.ts";
 import { startService } from "./service.fixture.ts";
 import { inAllViews } from "./views.fixture.ts";
 
+const maxPolls = 60;
 const ofDocs = join(import.meta.dirname, "../../../../../docs/pictures/screens");
 const [folder, ...addresses] = process.argv.slice(2);
 const target = folder === undefined ? ofDocs : resolve(process.env["INIT_CWD"] ?? "", folder);
@@ -64,8 +65,8 @@ if (folder === undefined) {
   await migrate(service, "app-01", "edsger");
   await page.setViewportSize({ width: 1_280, height: 1_400 });
   await page.goto("/migrate?vm=db-01&target=edsger");
-  const flows = page.getByRole("listitem").filter({ has: page.locator(".tl-flow") });
-  await flows.first().screenshot({ path: join(target, "../path.png") });
+  await page.locator(".tl-labels").first().waitFor();
+  await page.locator(".tl-migrate__form > :last-child").screenshot({ path: join(target, "../path.png") });
 }
 
 /** Waits until link loads are measured, because the predictions in the pictures depend on them. */
@@ -76,8 +77,6 @@ async function portsCounted(): Promise<void> {
     await pause(1_000);
   }
 }
-
-const maxPolls = 60;
 
 function nameOf(address: string): string {
   return address === "/" ? "overview" : address.replaceAll(/[^a-z0-9]+/gi, "-").replace(/^-|-$/g, "");

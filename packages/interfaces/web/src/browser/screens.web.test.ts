@@ -29,10 +29,11 @@ test("the memory utilization of a host is the same on every page", async () => {
   await using open = await stage.openAsAdmin("/hosts");
   const { page } = open;
   const shown: (string | null)[] = [];
-  for (const address of ["/hosts", "/", "/topology?at=ada"]) {
+  for (const address of ["/hosts", "/?at=ada"]) {
     await page.goto(address);
     shown.push(await page.getByRole("meter", { name: "Memory of ada" }).getAttribute("aria-valuetext"));
   }
+  shown.push((await page.locator('[data-device="ada"]').getByText(/^RAM /).innerText()).replace("RAM ", ""));
   expect(shown).toEqual([shown[0], shown[0], shown[0]]);
   expect(shown[0]).toMatch(/^\d+ %$/);
 });

@@ -1,9 +1,10 @@
 /** Starts the real service (`trunkline serve`) with the simulator or a running lab. */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { promisify, stripVTControlCharacters } from "node:util";
 import { createClient, fetchTransport } from "@trunkline/api";
 import type { Client } from "@trunkline/api";
 
@@ -14,6 +15,8 @@ export interface ServiceFixture extends AsyncDisposable {
   readonly adminToken: string;
   /** Uses `adminToken`. */
   readonly client: Client;
+  /** Runs a command against this service, and returns its output. */
+  readonly command: (...words: readonly string[]) => Promise<string>;
   /** Ends the service with SIGKILL, like a crash. */
   readonly kill: () => void;
   /** Sets the clock of a service started with `isDayBehind` to the current day. */
@@ -84,6 +87,8 @@ export async function startService(
     url,
     adminToken,
     client: createClient({ transport: fetchTransport(url), token: adminToken }),
+    command: async (...words) =>
+      stripVTControlCharacters((await promisify(execFile)(launcher, [...words, "--state", folder], { env })).stdout),
     kill: () => void child.kill("SIGKILL"),
     reachToday: () => void child.kill("SIGUSR2"),
     [Symbol.asyncDispose]: async () => {

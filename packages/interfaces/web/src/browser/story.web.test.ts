@@ -1,7 +1,7 @@
 /** An administrator's day, once with the keyboard only and once with the mouse, on a simulated cluster. */
 import { expect, test } from "vitest";
 import { openPage } from "./browser.fixture.ts";
-import { keyboardOf, mouseOf } from "./input.fixture.ts";
+import { keyboardOf, mouseOf, navigateTo } from "./input.fixture.ts";
 import { startService } from "./service.fixture.ts";
 import { setStage } from "./stage.fixture.ts";
 
@@ -20,7 +20,7 @@ test.each(["by keyboard alone", "by mouse"])(
     const link = (name: string) => page.getByRole("link", { name, exact: true });
     const heading = async (name: string | RegExp) => await page.getByRole("heading", { name, level: 1 }).waitFor();
     const openScreen = async (name: string): Promise<void> => {
-      await press(page.getByRole("navigation", { name: "Screens" }).getByRole("link", { name, exact: true }));
+      await navigateTo(page, press, name);
       await heading(name);
     };
     const migrate = async (vm: string, rate?: string): Promise<void> => {
@@ -33,7 +33,7 @@ test.each(["by keyboard alone", "by mouse"])(
         await press(page.getByText("Advanced options"));
         await choose(page.getByLabel("Bandwidth limit"), rate);
       }
-      await page.getByText("Converges", { exact: true }).waitFor(timeout);
+      await page.getByText(/^About .*, paused for/).waitFor(timeout);
       await press(page.getByRole("button", { name: /^Migrate to /, disabled: false }));
       await page.waitForURL(/\/moves\/[0-9a-f-]{36}$/);
     };
@@ -55,7 +55,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await write(page.getByLabel("Host name or address"), "root@hedy");
     await press(page.getByRole("dialog").getByRole("button", { name: "Add host" }));
     await heading("hedy");
-    await openScreen("Power");
+    await openScreen("Standby");
     const hedy = page.getByRole("row", { name: /^hedy / });
     await press(hedy.getByRole("button", { name: "Enter standby" }));
     await press(page.getByRole("dialog").getByRole("button", { name: "Enter standby" }));
@@ -65,7 +65,7 @@ test.each(["by keyboard alone", "by mouse"])(
 
     // Dismiss, restore and accept recommendations. This comes first because VMs that were just migrated are not
     // recommended.
-    await openScreen("Recommendations");
+    await openScreen("Balancing");
     const slider = page.getByRole("slider", { name: "Threshold" });
     await slider.waitFor(timeout);
     await push(slider);
@@ -100,7 +100,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await button("Enter maintenance mode").waitFor();
 
     // Fix a network finding.
-    await openScreen("Fabric");
+    await openScreen("Network");
     const missing = page.getByRole("listitem").filter({ hasText: "VLAN 40 missing on rack-b/to-2" });
     await press(missing.getByRole("button", { name: /^Fix/ }));
     await page.getByRole("dialog").getByText("Resolved: VLAN 40 missing on rack-b/to-2").waitFor();

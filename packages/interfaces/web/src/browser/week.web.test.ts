@@ -6,7 +6,7 @@ import { hostName } from "@trunkline/model";
 import type { VmObservation } from "@trunkline/model";
 import { expect, test } from "vitest";
 import { openPage } from "./browser.fixture.ts";
-import { keyboardOf, mouseOf } from "./input.fixture.ts";
+import { keyboardOf, mouseOf, navigateTo } from "./input.fixture.ts";
 import { startMailServer } from "./mail-server.fixture.ts";
 import { startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
@@ -54,7 +54,7 @@ test.each(["by keyboard alone", "by mouse"])(
     const heading = async (name: string | RegExp) =>
       await page.getByRole("heading", { name, level: 1, exact: true }).waitFor();
     const openScreen = async (name: string): Promise<void> => {
-      await press(page.getByRole("navigation", { name: "Screens" }).getByRole("link", { name, exact: true }));
+      await navigateTo(page, press, name);
       await heading(name);
     };
     await page.goto("/");
@@ -62,12 +62,11 @@ test.each(["by keyboard alone", "by mouse"])(
     await press(button("Log in"));
     await press(button("Skip for now"));
 
-    // Monday: find the busiest host.
+    // Monday: open a host from the map.
     await heading("Overview");
-    const busiest = page.getByRole("table", { name: "Host utilization" }).getByRole("link").first();
-    const busy = (await busiest.textContent()) ?? "";
-    await press(busiest);
-    await heading(busy);
+    await press(button(/^grace .*CPU/));
+    await press(page.getByRole("link", { name: "Host details" }));
+    await heading("grace");
 
     // Find a VM by its IP address and use its console.
     const search = async (words: string): Promise<void> => {
@@ -130,7 +129,8 @@ test.each(["by keyboard alone", "by mouse"])(
     expect((await runningVms(service)).filter((vm) => vm.host === host).map(({ name }) => name)).toEqual(["vpn"]);
 
     // Send a test alarm.
-    await openScreen("Settings");
+    await search("Settings");
+    await heading("Settings");
     await press(button("Send test alarm"));
     await page.getByText("Test alarm accepted").waitFor();
 
@@ -168,9 +168,9 @@ test.each(["by keyboard alone", "by mouse"])(
     await page.getByText("Refused", { exact: true }).first().waitFor();
 
     // Turn on automatic balancing, which separates the two VMs.
-    await openScreen("Cluster");
+    await openScreen("Automation");
     await press(button("Change level of DRS"));
-    const level = page.getByRole("dialog", { name: "Load balancing (DRS)" });
+    const level = page.getByRole("dialog", { name: "Balancing (DRS)" });
     // The arrow keys select within a group of radio buttons.
     await level.getByRole("radio", { name: "Manual" }).focus();
     await page.keyboard.press("ArrowDown");

@@ -21,7 +21,7 @@ export interface Feature {
 export const drs: Feature = {
   path: "balance.automation",
   name: "DRS",
-  title: "Load balancing",
+  title: "Balancing",
   switchLabel: "DRS automation",
   offLevel: "manual",
   levels: [
@@ -42,7 +42,7 @@ export const drs: Feature = {
 export const ha: Feature = {
   path: "failover.automation",
   name: "HA",
-  title: "High availability",
+  title: "Failover",
   switchLabel: "HA automation",
   offLevel: "manual",
   levels: [
@@ -64,7 +64,7 @@ export const ha: Feature = {
 export const dpm: Feature = {
   path: "power.automation",
   name: "DPM",
-  title: "Power management",
+  title: "Standby",
   switchLabel: "DPM automation",
   offLevel: "manual",
   levels: [

@@ -41,6 +41,10 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     unit: "%",
     help: "Above 100 %, hosts swap or end VMs if the guests use all of their memory.",
   },
+  "migration.tls": {
+    label: "Encrypt migrations",
+    choices: { off: "Off", opportunistic: "If both hosts can", required: "Required" },
+  },
   "alarms.hostCpuRatio": { label: "Host CPU above", unit: "%", help: "On average for five minutes" },
   "alarms.hostMemoryRatio": { label: "Host memory above", unit: "%", help: "On average for five minutes" },
   "alarms.holdMs": { label: "Notify after", unit: "min", help: "Shorter alarms appear only in the history." },

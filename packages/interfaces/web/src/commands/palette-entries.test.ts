@@ -67,8 +67,8 @@ test("objects found by address or VLAN link to the map", () => {
   const network: SearchHit = { kind: "network", name: "tools", what: "network, VLAN 40", vlan: 40 };
   const port: SearchHit = { kind: "port", name: "sw1/Gi1/0/7", what: "port to ada/eno1" };
   expect(paletteEntriesOf("vlan 40", offers, [network, port]).map(({ to }) => to)).toEqual([
-    "/topology?layer=vlan&segment=tools",
-    "/topology?at=sw1",
+    "/?layer=vlan&segment=tools",
+    "/?at=sw1",
   ]);
 });
 

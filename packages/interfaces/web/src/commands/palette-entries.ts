@@ -167,12 +167,12 @@ function pageOf({ kind, name, vm }: SearchHit): string {
     case "host":
       return `/hosts/${encodeURIComponent(name)}`;
     case "network":
-      return `/topology?${new URLSearchParams({ layer: "vlan", segment: name }).toString()}`;
+      return `/?${new URLSearchParams({ layer: "vlan", segment: name }).toString()}`;
     case "switch":
       return `/switches/${encodeURIComponent(name)}`;
     case "storage-pool":
       return `/storage?show=disks&pool=${encodeURIComponent(name)}`;
     case "port":
-      return `/topology?${new URLSearchParams({ at: name.split("/")[0] ?? name }).toString()}`;
+      return `/?${new URLSearchParams({ at: name.split("/")[0] ?? name }).toString()}`;
   }
 }

@@ -1,4 +1,4 @@
-import { verdictLabels, verdictSubjects } from "@trunkline/model";
+import { needsAttention, verdictLabel, verdictSubjects } from "@trunkline/model";
 import type { ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import { sentence } from "../show/error-text.ts";
 import { ScreenLink } from "./screen-link.tsx";
@@ -17,11 +17,13 @@ export interface VerdictTextProps {
   readonly verdict: StatusVerdict;
 }
 
-export function VerdictText({ subject, verdict: { state, summary } }: VerdictTextProps) {
+export function VerdictText({ subject, verdict }: VerdictTextProps) {
+  const { state, summary, isOff } = verdict;
   const status = subject === "network" && state === "bad" ? "danger" : verdictStatuses[state];
   return (
     <span className="tl-verdict" data-subject={subject}>
-      <StateLabel status={status}>{verdictLabels[state]}</StateLabel> {sentence(summary)}
+      <StateLabel status={isOff === true ? undefined : status}>{verdictLabel(verdict)}</StateLabel>{" "}
+      <span>{sentence(summary)}</span>
     </span>
   );
 }
@@ -35,7 +37,7 @@ const pages: Readonly<Record<ClusterVerdict["subject"], string>> = {
 
 export interface VerdictListProps {
   readonly verdicts: readonly ClusterVerdict[];
-  /** Each subject links to its page. */
+  /** Each subject links to its page, and only a problem shows its reason. */
   readonly hasLinks?: boolean;
 }
 
@@ -51,7 +53,7 @@ export function VerdictList({ verdicts, hasLinks = false }: VerdictListProps) {
               verdictSubjects[subject]
             )}
           </dt>
-          <dd>
+          <dd title={hasLinks ? verdict.summary : undefined} data-brief={hasLinks && !needsAttention(verdict)}>
             <VerdictText subject={subject} verdict={verdict} />
           </dd>
         </div>

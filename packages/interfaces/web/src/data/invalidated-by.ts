@@ -40,7 +40,7 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "vm-restart":
       return ["failover", "hosts", "vms", "alarms"];
     case "alarm":
-      return ["alarms", "tasks"];
+      return ["alarms", "tasks", ...(event.alarm.kind.startsWith("network-") ? ["fabric"] : [])];
     case "guest-reset":
       return ["vms"];
     case "gateway":

@@ -10,7 +10,7 @@ import { useHeadingFocus } from "./heading-focus.ts";
 import { HelpLink } from "./help-link.tsx";
 import mark from "./mark.svg";
 import { ModeBadge } from "./mode-badge.tsx";
-import { NavList } from "./nav-list.tsx";
+import { NavList, SectionTabs } from "./nav-list.tsx";
 import { PauseSwitch } from "./pause-switch.tsx";
 import { TaskBar } from "./task-bar.tsx";
 import { ThemeChoice } from "./theme-choice.tsx";
@@ -71,6 +71,7 @@ export function Frame() {
           skipToContent={<SkipToContent href={`#${contentId}`}>Skip to content</SkipToContent>}
         >
           <ConnectionBanner />
+          <SectionTabs />
           <div className="tl-screen" ref={screen}>
             <Outlet />
           </div>

@@ -1,3 +1,4 @@
+/** The navigation has one entry for each section. The screens of a section are tabs above its page. */
 import { Nav, NavItem, NavList as NavItems } from "@patternfly/react-core";
 import { memo } from "react";
 import { Link, useLocation, useNavigate } from "react-router";
@@ -7,10 +8,30 @@ import { useOnlyManaged } from "../cluster/use-only-managed.ts";
 import { useCommand } from "../commands/commands.tsx";
 import type { Command } from "../commands/sheet.tsx";
 
+const shownScreens = (isManaged: boolean): readonly Screen[] =>
+  navScreens.filter(({ needsLibvirt }) => !(isManaged && needsLibvirt));
+
 export function NavList() {
   const { pathname } = useLocation();
   const isManaged = useOnlyManaged();
   return <Items pathname={pathname} isManaged={isManaged} />;
+}
+
+export function SectionTabs() {
+  const { pathname } = useLocation();
+  const shown = shownScreens(useOnlyManaged());
+  const section = shown.find(({ path }) => path === pathname)?.nav?.section;
+  const tabs = shown.filter(({ nav }) => section !== undefined && nav?.section === section);
+  if (tabs.length < 2) return null;
+  return (
+    <nav aria-label="Tabs" className="tl-tabs">
+      {tabs.map(({ path, title }) => (
+        <Link key={path} to={path} aria-current={path === pathname ? "page" : undefined}>
+          {title}
+        </Link>
+      ))}
+    </nav>
+  );
 }
 
 interface ItemsProps {
@@ -20,14 +41,25 @@ interface ItemsProps {
 
 /** Rendered again only if the path changes, not for other changes of the address. */
 const Items = memo(function Items({ pathname, isManaged }: ItemsProps) {
-  const shown = navScreens.filter(({ needsLibvirt }) => !(isManaged && needsLibvirt));
+  const shown = shownScreens(isManaged);
+  const active = shown.find(({ path }) => isWithin(pathname, path))?.nav?.section;
+  const firsts = shown.filter(
+    ({ nav }, at) => nav?.section !== undefined && nav.section !== shown[at - 1]?.nav?.section,
+  );
   return (
     <Nav aria-label="Screens">
       <NavItems>
-        {shown.map((screen) => (
-          <ScreenItem key={screen.path} screen={screen} isActive={isWithin(pathname, screen.path)} />
+        {firsts.map(({ path, nav }) => (
+          <NavItem key={path} isActive={nav?.section === active} itemId={path}>
+            <Link to={path} aria-current={nav?.section === active ? "page" : undefined}>
+              {nav?.section}
+            </Link>
+          </NavItem>
         ))}
       </NavItems>
+      {shown.map((screen) => (
+        <ScreenCommands key={screen.path} screen={screen} />
+      ))}
     </Nav>
   );
 });
@@ -40,7 +72,7 @@ function RegisteredCommand(command: Command) {
   return null;
 }
 
-function ScreenItem({ screen, isActive }: { readonly screen: Screen; readonly isActive: boolean }) {
+function ScreenCommands({ screen }: { readonly screen: Screen }) {
   const navigate = useNavigate();
   const { title, shortcut, path, alsoCalled = [], commands = [] } = screen;
   useCommand({
@@ -49,17 +81,7 @@ function ScreenItem({ screen, isActive }: { readonly screen: Screen; readonly is
     alsoCalled: [title, ...alsoCalled],
     run: () => void navigate(path),
   });
-  return (
-    <>
-      {/* NavItem uses a single child as the link itself, but puts another link around several children. */}
-      <NavItem isActive={isActive} itemId={path} className={screen.within === undefined ? "" : "tl-nav-within"}>
-        <Link to={path} aria-current={isActive ? "page" : undefined}>
-          {title}
-        </Link>
-      </NavItem>
-      {commands.map(({ address, ...command }) => (
-        <RegisteredCommand key={command.label} {...command} run={() => void navigate(address)} />
-      ))}
-    </>
-  );
+  return commands.map(({ address, ...command }) => (
+    <RegisteredCommand key={command.label} {...command} run={() => void navigate(address)} />
+  ));
 }

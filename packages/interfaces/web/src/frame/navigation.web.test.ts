@@ -72,12 +72,12 @@ test("a page whose script does not arrive says so, and appears when the script i
     await released;
     await route.continue();
   });
-  await page.getByRole("navigation", { name: "Screens" }).getByRole("link", { name: "Rules" }).click();
+  await page.getByRole("navigation", { name: "Screens" }).getByRole("link", { name: "Storage" }).click();
   await page.locator('[data-state="loading"]').waitFor();
   await page.clock.fastForward(70_000);
   await heading(page, "Could not load this page");
   release();
-  await heading(page, "Rules");
+  await heading(page, "Storage");
   expect(faults).toEqual([]);
 });
 
@@ -113,10 +113,10 @@ test("the search finds actions on a VM by their verbs, and settings by common wo
   const first = async (typed: string): Promise<string | undefined> => (await resultsOf(page, typed))[0];
   expect(await first("dark")).toContain("Switch to dark theme");
   expect(await first("permissions")).toContain("Go to Settings");
-  expect(await first("uplink")).toMatch(/Go to (?:Fabric|Topology)/);
+  expect(await first("uplink")).toContain("Go to Network");
   expect(await first("snapshot")).toContain("Go to Virtual machines");
-  expect(await first("failover")).toContain("Go to High availability");
-  expect(await first("resource pool")).toMatch(/Go to Cluster|Add resource pool/);
+  expect(await first("failover")).toContain("Go to Failover");
+  expect(await first("resource pool")).toMatch(/Go to Automation|Add resource pool/);
   expect(await first("start vm")).toContain("Start VM");
   expect(await first("reboot web-02")).toContain("Reboot web-02");
   await page.keyboard.press("Enter");
@@ -179,4 +179,15 @@ test("if the server stops, one message says so and actions are off until it is b
   // The last known data stays visible.
   await page.getByRole("region", { name: "Details" }).getByText("libvirt").first().waitFor();
   expect(await page.locator(".tl-frame").getAttribute("data-connection")).toBe("lost");
+});
+
+test("the navigation has seven entries, and the settings are in the menu of the user", async () => {
+  await using open = await stage.openAsAdmin("/power");
+  const { page } = open;
+  const entries = page.getByRole("navigation", { name: "Screens" });
+  expect(await entries.getByRole("link").count()).toBe(7);
+  expect(await entries.locator("[aria-current]").textContent()).toBe("Automation");
+  await page.getByRole("button", { name: "first-admin" }).click();
+  await page.getByRole("menuitem", { name: "Settings" }).click();
+  await heading(page, "Settings");
 });

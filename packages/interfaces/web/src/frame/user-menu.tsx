@@ -1,6 +1,7 @@
 import { Dropdown, DropdownItem, DropdownList, MenuToggle } from "@patternfly/react-core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
+import { useNavigate } from "react-router";
 import { useCommand } from "../commands/commands.tsx";
 import { useAct } from "../data/use-act.ts";
 import { useCaller } from "../session/session.ts";
@@ -9,6 +10,7 @@ export function UserMenu() {
   const { actor, role } = useCaller();
   const [isOpen, setOpen] = useState(false);
   const queries = useQueryClient();
+  const navigate = useNavigate();
   const logout = useAct("accounts.logout");
   const leave = (): void => logout.mutate({}, { onSuccess: () => void queries.resetQueries() });
   useCommand({ label: "Log out", isMinor: true, run: leave });
@@ -16,6 +18,7 @@ export function UserMenu() {
     <Dropdown
       isOpen={isOpen}
       onOpenChange={setOpen}
+      onSelect={() => setOpen(false)}
       popperProps={{ position: "right" }}
       toggle={(ref) => (
         <MenuToggle ref={ref} variant="plainText" isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -25,6 +28,7 @@ export function UserMenu() {
     >
       <DropdownList>
         <DropdownItem isDisabled>Role: {role}</DropdownItem>
+        <DropdownItem onClick={() => void navigate("/settings")}>Settings</DropdownItem>
         <DropdownItem onClick={leave}>Log out</DropdownItem>
       </DropdownList>
     </Dropdown>

@@ -13,12 +13,12 @@ it("shows one line for the same warning about several VMs, failed checks first",
   const checks = [
     warning("trombone-egress", "web-01"),
     warning("mtu-path", "web-01"),
-    warning("trombone-egress", "web-02"),
+    warning("chatty-peers", "web-02"),
     warning("vlan-path", "web-03", "block"),
   ];
   expect(groupWarnings(checks).map(({ text, members }) => [text, members.length])).toEqual([
     ["web-03 has a problem", 1],
-    ["Traffic from 2 VMs will use the link between the sites", 2],
+    ["The traffic of 2 VMs will take a longer path", 2],
     ["web-01 has a problem", 1],
   ]);
 });

@@ -1,3 +1,4 @@
+import { propertiesOf } from "@trunkline/model";
 import type { CheckResult, Severity } from "@trunkline/model";
 import { plural } from "../show/units.ts";
 
@@ -11,16 +12,20 @@ export interface WarningGroup {
 const order: readonly Severity[] = ["block", "warn", "unknown", "pass"];
 
 const texts: Readonly<Record<string, (vms: string) => string>> = {
-  "trombone-egress": (vms) => `Traffic from ${vms} will use the link between the sites`,
-  "trombone-ingress": (vms) => `Traffic to ${vms} will use the link between the sites`,
-  "chatty-peers": (vms) => `${vms} will run in another site than the VMs with which they exchange most traffic`,
+  detour: (vms) => `The traffic of ${vms} will take a longer path`,
   "single-point": (vms) => `${vms} will depend on a single network path`,
 };
+
+/** Several rules report a detour or a missing VLAN, each from its own view. */
+function causeOf(rule: string): string {
+  const { answers } = propertiesOf(rule);
+  return answers === "detour" || answers === "vlan" ? answers : rule;
+}
 
 export function groupWarnings(checks: readonly CheckResult[]): readonly WarningGroup[] {
   const groups = new Map<string, CheckResult[]>();
   for (const check of checks) {
-    const key = `${check.severity} ${check.rule}`;
+    const key = `${check.severity} ${causeOf(check.rule)}`;
     const known = groups.get(key);
     if (known === undefined) groups.set(key, [check]);
     else known.push(check);
@@ -37,7 +42,7 @@ export function groupWarnings(checks: readonly CheckResult[]): readonly WarningG
 
 function textOf({ rule, message }: CheckResult, members: readonly CheckResult[]): string {
   const vms = new Set(members.map(({ subject }) => subject)).size;
-  const text = texts[rule];
+  const text = texts[causeOf(rule)];
   if (text !== undefined) return text(plural(vms, "VM"));
   return members.length === 1 ? message : `${message} (and ${plural(members.length - 1, "similar message")})`;
 }

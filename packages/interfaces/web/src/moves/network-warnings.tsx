@@ -3,8 +3,9 @@ import type { CheckResult } from "@trunkline/model";
 import { CheckList } from "../controls/check-list.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 import { sentence } from "../show/error-text.ts";
-import { withLinkNames } from "../show/short-text.ts";
+import { firstClause, withLinkNames } from "../show/short-text.ts";
 import { groupWarnings } from "./group-warnings.ts";
+import "./plan-network.css";
 
 const labels = {
   block: ["danger", "Failed"],
@@ -21,7 +22,7 @@ export function NetworkWarnings({ checks }: { readonly checks: readonly CheckRes
           <details>
             <summary>
               <StateLabel status={labels[severity][0]}>{labels[severity][1]}</StateLabel>{" "}
-              {sentence(withLinkNames(text))}
+              {sentence(withLinkNames(firstClause(text)))}
             </summary>
             <CheckList checks={members} />
           </details>

@@ -3,21 +3,28 @@ import type { CheckResult, PlannedLink } from "@trunkline/model";
 import { LoadBar } from "../controls/load-bar.tsx";
 import { Panel } from "../controls/panel.tsx";
 import { limits } from "../limits.ts";
-import { megabits, plural } from "../show/units.ts";
+import { plural, speed } from "../show/units.ts";
 import { DataTable } from "../table/data-table.tsx";
 import type { Column } from "../table/data-table.tsx";
 import { NetworkWarnings } from "./network-warnings.tsx";
 import "./plan-network.css";
+import { rateText } from "@trunkline/model";
+import type { Copy } from "../map/highlights.ts";
+import { PlanPicture } from "../map/plan-picture.tsx";
 
 export interface PlanNetworkProps {
   readonly links: readonly PlannedLink[] | undefined;
+  readonly moves: readonly Copy[];
   readonly checks: readonly CheckResult[];
 }
 
-export function PlanNetwork({ links = [], checks }: PlanNetworkProps) {
+export function PlanNetwork({ moves, links = [], checks }: PlanNetworkProps) {
   const shown = links.slice(0, limits.linksPerPlan);
   return (
     <>
+      <Panel title="Network" isWide>
+        <PlanPicture moves={moves} />
+      </Panel>
       <Panel title="Link load" beside={links.length > 0 && "prediction; during: the peak"} isWide>
         {links.length === 0 ? (
           <p className="tl-plan-note">Unknown, because no link between these hosts is known. Add their switches.</p>
@@ -62,7 +69,7 @@ function columnsFor(links: readonly PlannedLink[]): readonly Column<PlannedLink>
         </>
       ),
     },
-    { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps) },
+    { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => speed(capacityBps) },
     { title: "Before", cell: (link) => <Load link={link} when="before" bps={link.beforeBps} /> },
     { title: "During", cell: (link) => <Load link={link} when="during" bps={link.peakBps} /> },
     { title: "After", cell: (link) => <Load link={link} when="after" bps={link.afterBps} /> },
@@ -79,12 +86,12 @@ function Load({ link, when, bps }: LoadProps) {
   const { capacityBps, beforeBps } = link;
   if (bps === null) return <span className="tl-subtle">Unknown</span>;
   // Without the other traffic, a bar would suggest room that may not exist.
-  if (beforeBps === null) return `At least ${megabits(bps)}`;
-  if (capacityBps === null) return megabits(bps);
+  if (beforeBps === null) return `At least ${rateText(bps)}`;
+  if (capacityBps === null) return rateText(bps);
   return (
     <span className="tl-link-load">
       <LoadBar name={`Load of ${nameOf(link)} ${when} the migrations`} ratio={bps / capacityBps} />
-      <span className="tl-subtle tl-number">{megabits(bps)}</span>
+      <span className="tl-subtle tl-number">{rateText(bps)}</span>
     </span>
   );
 }

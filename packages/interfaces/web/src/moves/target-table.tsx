@@ -3,19 +3,17 @@ import type { ReactNode } from "react";
 import { useSearchParams } from "react-router";
 import { memoryLeftMiB } from "@trunkline/model";
 import type { HostObservation, MovePreview } from "@trunkline/model";
-import { Brief } from "../controls/brief.tsx";
-import { StateLabel } from "../controls/state-label.tsx";
 import { useAnswer } from "../data/use-answer.ts";
 import { usePreview } from "../data/use-preview.ts";
 import { byFreeMemory } from "../hosts/by-free-memory.ts";
 import { limits } from "../limits.ts";
-import { shortCheck } from "../show/short-text.ts";
-import { duration, gibibytes, percent, unknown } from "../show/units.ts";
+import { gibibytes, unknown } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";
 import { DataTable } from "../table/data-table.tsx";
 import type { Column } from "../table/data-table.tsx";
 import type { Options } from "./options.ts";
 import { obstacleOf, verdictOf } from "./verdict.ts";
+import { Signed } from "./fact-tiles.tsx";
 
 export interface TargetTableProps {
   readonly vm: string;
@@ -58,7 +56,7 @@ export function TargetTable({ vm, source, options, isFrozen, chosen = null, host
                   setSearch(next, { replace: true });
                 }}
               >
-                Check all {others.length} hosts (listed: those with the most free memory)
+                Check all {others.length} hosts
               </Button>
             )}
           </>
@@ -75,23 +73,8 @@ function columnsOf(asked: Asked): readonly Column<HostObservation>[] {
     <FromPreview {...{ ...asked, host, show }} />
   );
   return [
-    { title: "CPU", isNumber: true, cell: ({ figures }) => percent(figures?.cpuUsedRatio) },
-    { title: "Free for VMs", isNumber: true, cell: (host) => gibibytes(memoryLeftMiB(host)) },
-    { title: "Duration", isNumber: true, cell: cell(({ predicted }) => duration(predicted?.totalMs)) },
-    { title: "Downtime", isNumber: true, cell: cell(({ predicted }) => duration(predicted?.downtimeMs)) },
-    {
-      title: "Compatibility",
-      cell: cell((report) => (
-        <>
-          {obstacleOf(report) !== undefined && (
-            <>
-              <StateLabel status="danger">Blocked</StateLabel>{" "}
-            </>
-          )}
-          <Verdict report={report} />
-        </>
-      )),
-    },
+    { title: "Result", cell: cell((report) => <Verdict report={report} />) },
+    { title: "Free", isNumber: true, cell: (host) => gibibytes(memoryLeftMiB(host)) },
   ];
 }
 
@@ -104,18 +87,11 @@ export const usePreviewTo = ({ vm, options, host, isFrozen = false }: AskedHost)
   usePreview("moves.create", { vm, target: host.name, ...options }, { enabled: !isFrozen });
 
 function Verdict({ report }: { readonly report: MovePreview }) {
-  const obstacles = report.checks.filter(({ severity }) => severity === "block");
-  const warnings = report.checks.filter(({ severity }) => severity === "warn" || severity === "unknown");
-  const [obstacle] = obstacles;
-  if (obstacle === undefined && (warnings.length === 0 || obstacleOf(report) !== undefined)) return verdictOf(report);
+  const { severity, text } = verdictOf(report);
   return (
-    <Brief short={obstacle === undefined ? verdictOf(report) : shortCheck(obstacle)}>
-      <ul>
-        {(obstacle === undefined ? warnings : obstacles).map(({ rule, subject, message }) => (
-          <li key={`${rule} ${subject} ${message}`}>{message}</li>
-        ))}
-      </ul>
-    </Brief>
+    <span title={obstacleOf(report)}>
+      <Signed severity={severity}>{text}</Signed>
+    </span>
   );
 }
 

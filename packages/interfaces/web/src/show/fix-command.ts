@@ -1,5 +1,5 @@
 const programs =
-  "trunkline|virsh|findmnt|ip|ping|ss|lsblk|qemu-img|ls|mkdir|mkfifo|stat|df|grep|bridge|ovs-vsctl|ovs-ofctl|vtysh|nmcli|netplan|firewall-cmd|iptables|ip6tables|nft|sysctl|ssh|sudo";
+  "trunkline|virsh|findmnt|ip|ping|ss|lsblk|qemu-img|ls|mkdir|mkfifo|stat|df|grep|bridge|ovs-vsctl|ovs-ofctl|vtysh|nmcli|netplan|firewall-cmd|iptables|ip6tables|nft|sysctl|ssh|sudo|setsebool|getsebool|ufw";
 const shellLine = new RegExp(`^(?:(on [^:;,]+): )?((?:${programs}|/\\S+/\\S+) .+)$`, "s");
 /** Comment before the commands of a physical switch. */
 const switchLine = /^[!#] (on \S+)$/;

@@ -36,7 +36,7 @@ const toggle = async (page: Page, name: string): Promise<void> => await page.get
 test("the switch of DRS shows which migrations start, and changes nothing before the user confirms", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page, faults } = open;
-  const dialog = page.getByRole("dialog", { name: "Load balancing (DRS)" });
+  const dialog = page.getByRole("dialog", { name: "Balancing (DRS)" });
   const drs = page.getByRole("switch", { name: "DRS" });
   await toggle(page, "DRS automation");
   await dialog.getByText(/^\d+ migrations start within a minute:/).waitFor();
@@ -62,12 +62,12 @@ test("HA and DPM explain their levels before they change", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page } = open;
   await toggle(page, "HA automation");
-  const ha = page.getByRole("dialog", { name: "High availability (HA)" });
+  const ha = page.getByRole("dialog", { name: "Failover (HA)" });
   await ha.getByText("VMs of a failed host stay off.").waitFor();
   await ha.getByText("Nothing, because no host has failed.").waitFor();
   await ha.getByRole("button", { name: "Cancel" }).click();
   await toggle(page, "DPM automation");
-  const dpm = page.getByRole("dialog", { name: "Power management (DPM)" });
+  const dpm = page.getByRole("dialog", { name: "Standby (DPM)" });
   await dpm.getByRole("radio", { name: "Automatic" }).check();
   await dpm.getByText("No host changes its power state at the moment.").waitFor();
   await dpm.getByRole("button", { name: "Apply" }).click();
@@ -164,7 +164,7 @@ test("a violated rule leads to the migration that fixes it, which has priority 1
     .getByRole("row", { name: /^databases Violated/ })
     .getByRole("link", { name: "Fix" })
     .click();
-  await page.getByRole("heading", { name: "Recommendations", level: 1 }).waitFor();
+  await page.getByRole("heading", { name: "Balancing", level: 1 }).waitFor();
   const row = page.getByRole("table", { name: "Recommended migrations" }).getByRole("row").nth(1);
   await row.getByText("Fixes rule databases").waitFor();
   expect(await row.getByRole("cell").first().textContent()).toBe("1");

@@ -26,7 +26,7 @@ export function Page() {
   const isManaged = useOnlyManaged();
   return (
     <>
-      <ScreenHead title="Cluster" beside="DRS, HA, DPM, rules and resource pools">
+      <ScreenHead title="Automation" beside="balancing, failover, standby, rules and resource pools">
         <ScreenLink to="/settings">All settings</ScreenLink>
       </ScreenHead>
       <Stack>
@@ -107,10 +107,9 @@ function BalanceFacts() {
   );
   return (
     <AnswerView answer={plan} name="recommendations">
-      {({ score, moves, hosts, isIncomplete }) => (
+      {({ moves, isIncomplete }) => (
         <Facts
           rows={[
-            ["Balance score", hosts.length === 0 ? "No hosts" : `${score.before.toFixed(1)} of 100`],
             [
               "Recommendations",
               isIncomplete === true ? "Being checked" : moves.length === 0 ? "None" : plural(moves.length, "migration"),

@@ -5,6 +5,6 @@ export const screen: ScreenEntry = {
   title: "Tasks and events",
   alsoCalled: ["events", "recent tasks", "audit log", "logs"],
   help: "tasks",
-  nav: { order: 90 },
+  nav: { order: 71, section: "Activity" },
   shortcut: "g e",
 };

@@ -30,7 +30,7 @@ export function Findings({ index, verdict }: PartProps) {
     wanted === allCritical ? allFixes : (findings.find((finding) => isNamed(finding, wanted))?.fix ?? []);
   const choose = (fix: string | undefined): void => address.set({ fix });
   const summary = <VerdictText subject="network" verdict={verdict} />;
-  if (findings.length === 0)
+  if (findings.length === 0 && verdict.state !== "bad")
     return verdict.state === "good" ? (
       <StateView kind="all-good" title="No problems" what={summary} />
     ) : (

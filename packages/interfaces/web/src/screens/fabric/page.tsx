@@ -20,6 +20,7 @@ import { CodeLine } from "../../controls/code-line.tsx";
 import type { PartProps } from "./part.ts";
 import { Links } from "./links.tsx";
 import { Traffic } from "./traffic.tsx";
+import { MatrixPanel } from "../../network/matrix-panel.tsx";
 
 /** VLANs that trunks allow but no device uses, with commands that remove them. */
 function Sprawl({ index, isComplete }: PartProps) {
@@ -86,7 +87,7 @@ export function Page() {
   const part = parts.find(([name]) => name === params.get("show")) ?? parts[0];
   return (
     <>
-      <ScreenHead title="Fabric">
+      <ScreenHead title="Network">
         <ToggleGroup isCompact aria-label="View">
           {parts.map(([name, title]) => (
             <ToggleGroupItem
@@ -110,10 +111,10 @@ interface FabricViewProps {
   readonly Part: (typeof parts)[number][2];
 }
 
-function FabricView({ answer: { fabric, silent, documentProblem }, Part }: FabricViewProps) {
+function FabricView({ answer: { fabric, silent, documentProblem, matrix }, Part }: FabricViewProps) {
   const index = useMemo(() => indexFabric(fabric), [fabric]);
   const unread = silent.map(({ device }) => device);
-  const verdict = networkVerdict(index, { unread, isDocumentIgnored: documentProblem !== null });
+  const verdict = networkVerdict(index, { unread, isDocumentIgnored: documentProblem !== null, matrix });
   return (
     <>
       {silent.map(({ device, why }) => (
@@ -132,6 +133,11 @@ function FabricView({ answer: { fabric, silent, documentProblem }, Part }: Fabri
         </Alert>
       )}
       <Part index={index} verdict={verdict} isComplete={unread.length === 0} />
+      {Part === Findings && matrix !== undefined && (
+        <div className="tl-form-row">
+          <MatrixPanel matrix={matrix} />
+        </div>
+      )}
     </>
   );
 }

@@ -2,9 +2,9 @@ import type { ScreenEntry } from "../../app/screen.ts";
 
 export const screen: ScreenEntry = {
   path: "/fabric",
-  title: "Fabric",
-  alsoCalled: ["network", "switches", "uplinks", "VLANs", "findings", "port groups", "vSwitch", "distributed switch"],
+  title: "Network",
+  alsoCalled: ["fabric", "switches", "uplinks", "VLANs", "findings", "port groups", "vSwitch", "distributed switch"],
   help: "findings",
-  nav: { order: 47 },
+  nav: { order: 40, section: "Network" },
   shortcut: "g f",
 };

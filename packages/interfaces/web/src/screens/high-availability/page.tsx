@@ -41,7 +41,7 @@ export function Page() {
   const status = useAnswer("failover.status", {});
   return (
     <>
-      <ScreenHead title="High availability" beside="restart of VMs after a host failure">
+      <ScreenHead title="Failover" beside="restart of VMs after a host failure">
         <LevelButton feature={ha} />
       </ScreenHead>
       <AnswerView answer={hosts} name="hosts">
@@ -56,7 +56,7 @@ export function Page() {
             <StateView
               kind="empty"
               title="No hosts"
-              what="High availability restarts the VMs of a failed host on other hosts. Add the first host:"
+              what="Failover restarts the VMs of a failed host on other hosts. Add the first host:"
               command="trunkline host add qemu+ssh://root@HOST/system"
             />
           ) : (

@@ -39,7 +39,7 @@ test("a VM shows compatible hosts, which link to the migration", async () => {
   await panel.getByRole("button", { name: "Check hosts" }).click();
   await panel
     .getByRole("row", { name: /^edsger/ })
-    .getByText(/^Compatible/)
+    .getByRole("img", { name: /^(?:Passed|Warning)$/ })
     .waitFor();
   await page.getByRole("region", { name: "Load" }).waitFor();
   await expectAccessible(page);

@@ -15,10 +15,7 @@ import type { Column } from "../../table/data-table.tsx";
 export function Network({ host, profile }: { readonly host: HostName; readonly profile: HostProfile | undefined }) {
   const fabric = useAnswer("fabric.show", {}, { everyMs: limits.slowRefreshMs });
   return (
-    <Panel
-      title="Network"
-      beside={<ScreenLink to={`/topology?at=${encodeURIComponent(host)}`}>Show on map</ScreenLink>}
-    >
+    <Panel title="Network" beside={<ScreenLink to={`/?at=${encodeURIComponent(host)}`}>Show on map</ScreenLink>}>
       <div className="tl-host__network">
         <AnswerView answer={fabric} name="network">
           {({ fabric: known }) => {

@@ -19,6 +19,7 @@ import { AddHost } from "./add-host.tsx";
 import { CommonCpu } from "./cpu-baseline.tsx";
 import { HostActions } from "./host-actions.tsx";
 import { AlarmMark } from "../../alarms/active-alarms.tsx";
+import { SizePanel } from "./size-panel.tsx";
 
 const addCommand = "trunkline host add root@HOST";
 
@@ -63,6 +64,7 @@ export function Page() {
             )
           }
         </AnswerView>
+        {hosts.data?.items[0] !== undefined && <SizePanel hosts={hosts.data.items} />}
         {own.length > 1 && <CommonCpu hosts={own.filter((name) => chosen.has(name))} />}
       </Stack>
     </>
@@ -84,7 +86,7 @@ const actionsOf = (host: HostObservation) => [
     : [{ label: `Manager ${host.manager.name}`, address: "/managers" }]),
   { label: "Tasks and events", address: `/events?about=${encodeURIComponent(host.name)}` },
   { label: "VMs", address: `/vms?host=${encodeURIComponent(host.name)}` },
-  { label: "Show on map", address: `/topology?at=${encodeURIComponent(host.name)}` },
+  { label: "Show on map", address: `/?at=${encodeURIComponent(host.name)}` },
 ];
 
 /** Hosts with the same state are sorted by name, so that rows do not move while figures change. */

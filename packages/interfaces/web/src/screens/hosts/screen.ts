@@ -16,7 +16,7 @@ export const screen: ScreenEntry = {
     "drain",
   ],
   help: "first-migration",
-  nav: { order: 30 },
+  nav: { order: 20, section: "Hosts" },
   shortcut: "g h",
   commands: [{ label: "Add host", address: "/hosts?add=yes" }],
 };

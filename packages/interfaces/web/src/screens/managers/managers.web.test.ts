@@ -53,8 +53,9 @@ test("a cluster of Proxmox VE is added, offers none of the manager's own actions
   expect(await actionsAt("/hosts/pve1")).not.toMatch(/Failover plan|Maintenance mode/);
   expect(await actionsAt("/migrate?vm=db")).not.toContain("Migrate to");
   expect(await actionsAt("/high-availability")).not.toContain("pve1");
-  const screens = page.getByRole("navigation", { name: "Screens" }).getByRole("link");
-  await expect.poll(async () => await screens.filter({ hasText: /^(Power|Storage|Host updates)$/ }).count()).toBe(0);
+  await actionsAt("/cluster");
+  const screens = page.getByRole("navigation").getByRole("link");
+  await expect.poll(async () => await screens.filter({ hasText: /^(Standby|Storage|Failover)$/ }).count()).toBe(0);
   for (const address of ["/", "/hosts", "/topology", "/fabric", "/recommendations", "/power", "/storage"])
     await actionsAt(address);
 

@@ -5,6 +5,6 @@ export const screen: ScreenEntry = {
   title: "Managers",
   alsoCalled: ["Proxmox VE", "vCenter", "vSphere"],
   help: "proxmox-vsphere",
-  nav: { order: 76 },
+  nav: { order: 22, section: "Hosts" },
   commands: [{ label: "Add manager", address: "/managers?add=yes", alsoCalled: ["connect Proxmox VE or vCenter"] }],
 };

@@ -95,7 +95,7 @@ function Checked({ vms }: ManyProps) {
               </Panel>
             )}
             <PlanUnknowns unknowns={unknowns} />
-            {steps.length > 0 && <PlanNetwork links={links} checks={network} />}
+            {steps.length > 0 && <PlanNetwork moves={steps} links={links} checks={network} />}
           </>
         )}
       </AnswerView>

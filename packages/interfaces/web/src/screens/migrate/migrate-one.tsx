@@ -4,27 +4,22 @@ import { Alert, Button, Checkbox, Radio } from "@patternfly/react-core";
 import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate, useSearchParams } from "react-router";
-import { commandLine, freeMemoryText } from "@trunkline/model";
-import type { MovePreview, CheaperTime, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
+import { commandLine, isBlocked } from "@trunkline/model";
+import type { CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
-import { Columns, Stack } from "../../controls/columns.tsx";
+import { Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview, usePreviewRefresh } from "../../data/use-preview.ts";
-import { limits } from "../../limits.ts";
-import { FoldedChecks } from "../../moves/folded-checks.tsx";
-import { Forecast } from "../../moves/forecast.tsx";
-import { NetworkImpact } from "../../moves/network-impact.tsx";
-import type { NetworkImpactProps } from "../../moves/network-impact.tsx";
 import { obstacleOf, isOutOfReach } from "../../moves/verdict.ts";
 import { Age } from "../../show/age.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { shortCheck } from "../../show/short-text.ts";
-import { duration, gibibytes } from "../../show/units.ts";
+import { gibibytes } from "../../show/units.ts";
 import { useMay, useCaller } from "../../session/session.ts";
 import { useCommand } from "../../commands/commands.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -34,6 +29,7 @@ import { commandOptions, optionsOf } from "./move-spec.ts";
 import { useClose } from "./use-close.ts";
 import type { Options } from "../../moves/options.ts";
 import { TargetTable, usePreviewTo } from "../../moves/target-table.tsx";
+import { PreviewView } from "./preview-view.tsx";
 
 /** Name and host of the VM are known before the hosts have answered. */
 export function MigrateOne({ vm }: { readonly vm: string }) {
@@ -71,11 +67,8 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   );
   const report = chosen === null ? automatic : toChosen;
   const target = chosen ?? automatic.data?.target;
-  const predicted = report.data?.predicted ?? null;
-  const { cheaper, freeMemory } = report.data ?? {};
   const { name, host: source } = observed;
   const isOff = observed.power === "shutoff";
-  const network = useNetwork();
   const navigate = useNavigate();
   const close = useClose();
   const isReadOnly = observed.allows?.length === 0;
@@ -137,63 +130,36 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
       <ScreenHead
         title={`Migrate ${name}`}
         beside={`${isOff ? "Powered off" : gibibytes(observed.memoryMiB)} on ${source}`}
-      />
+      >
+        {report.data !== undefined && (
+          <span className="tl-subtle">
+            Checked <Age at={new Date(report.dataUpdatedAt).toISOString()} />
+          </span>
+        )}
+        <CheckAgain />
+      </ScreenHead>
       <div inert={isFrozen} data-frozen={isFrozen} className="tl-migrate__form">
-        <Columns>
-          <Stack>
-            <TargetChoice
-              {...{ vm, source, options, isFrozen, chosen, choose }}
-              automatic={hasNoTarget ? "No compatible host" : automaticText(automatic.data)}
-            />
-            {!isReadOnly && <AdvancedOptions isOff={isOff} isManaged={observed.allows !== undefined} />}
-            {report.data?.network !== undefined && predicted?.bytes !== 0 && (
-              <div className="tl-migrate__network">
-                <Panel title="Network">
-                  <NetworkImpact network={report.data.network} {...network} />
-                </Panel>
-              </div>
-            )}
-          </Stack>
-          <Stack>
-            {target === undefined ? (
-              <Panel title="Checks" beside={hasNoTarget && <CheckAgain />}>
-                <p className="tl-subtle">{hasNoTarget ? "Select a host to see its checks." : "Checking the hosts …"}</p>
-              </Panel>
-            ) : (
-              <AnswerView answer={report} name="preview">
-                {({ checks, failure }) => (
-                  <Panel
-                    title={`Checks for ${target}`}
-                    beside={
-                      <>
-                        <Age at={new Date(report.dataUpdatedAt).toISOString()} /> <CheckAgain />
-                      </>
-                    }
-                  >
-                    {isOnTarget && <p>{`${name} is already on ${target}. Select another host.`}</p>}
-                    {checks.length === 0 && failure !== null && <p>{failure.message}</p>}
-                    <FoldedChecks checks={checks} />
-                    {checks.some(({ severity }) => severity === "block") && (
-                      <FixNetwork endpoint={name} target={target} />
-                    )}
-                    <AcceptBlocks checks={checks} />
-                  </Panel>
-                )}
-              </AnswerView>
-            )}
-            {predicted !== null && (
-              <Panel title="Prediction">
-                <Forecast predicted={predicted} isOff={isOff} />
-                {cheaper !== undefined && <p>{cheaperText(cheaper)}</p>}
-                {freeMemory !== undefined && (
-                  <p>
-                    {freeMemoryText(freeMemory, source)} <CodeLine text={freeMemory.fix} />
-                  </p>
-                )}
-              </Panel>
-            )}
-          </Stack>
-        </Columns>
+        <Stack>
+          <TargetChoice
+            {...{ vm, source, options, isFrozen, chosen, choose }}
+            automatic={hasNoTarget ? "No compatible host" : (automatic.data?.target ?? "Selecting a host …")}
+          />
+          {!isReadOnly && <AdvancedOptions isOff={isOff} isManaged={observed.allows !== undefined} />}
+          {report.data !== undefined && <AcceptBlocks checks={report.data.checks} />}
+        </Stack>
+        <Stack>
+          {target === undefined ? (
+            <p className="tl-subtle">{hasNoTarget ? "Select a host to see its checks." : "Checking the hosts …"}</p>
+          ) : (
+            <AnswerView answer={report} name="preview">
+              {(preview) => (
+                <PreviewView report={preview} isOff={isOff}>
+                  {isBlocked(preview.checks) && <FixNetwork endpoint={name} target={target} />}
+                </PreviewView>
+              )}
+            </AnswerView>
+          )}
+        </Stack>
       </div>
       <ErrorAlert error={create.error} />
       {isRisky && (
@@ -228,23 +194,10 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
 function CheckAgain() {
   const { isRunning, refresh } = usePreviewRefresh("moves.create");
   return (
-    <Button variant="link" isInline className="tl-migrate__again" isAriaDisabled={isRunning} onClick={refresh}>
+    <Button variant="link" isInline isAriaDisabled={isRunning} onClick={refresh}>
       Check again
     </Button>
   );
-}
-
-function automaticText(report: MovePreview | undefined): string {
-  if (report === undefined) return "Selecting a host …";
-  return `${report.target}: ${report.choice?.why ?? "compatible"}`;
-}
-
-function useNetwork(): Pick<NetworkImpactProps, "siteOf"> {
-  const fabric = useAnswer("fabric.show", {}, { everyMs: limits.slowRefreshMs }).data?.fabric;
-  const sites = new Map((fabric?.devices ?? []).map(({ name, site = "outside" }) => [name, site]));
-  return {
-    siteOf: (device) => sites.get(device),
-  };
 }
 
 /** Lets the user override checks that block a migration. Its record and the audit log contain the user's name. */
@@ -295,7 +248,7 @@ interface TargetChoiceProps {
 
 function TargetChoice({ vm, source, options, isFrozen, automatic, chosen, choose }: TargetChoiceProps) {
   return (
-    <Panel title="Select a target host">
+    <Panel title="Target">
       <div className="tl-where">
         <Radio
           id="automatic"
@@ -333,9 +286,4 @@ function Choice({ isChosen, choose, ...asked }: ChoiceProps) {
       onChange={() => choose(name)}
     />
   );
-}
-
-function cheaperText({ at, totalMs }: CheaperTime): string {
-  const time = new Date(at).toLocaleTimeString(undefined, { timeStyle: "short" });
-  return `At ${time} the VM is usually quiet, and the migration would take about ${duration(totalMs)}.`;
 }

@@ -28,7 +28,8 @@ test("with the keyboard: Enter migrates the VM to the recommended host, and the 
   await using open = await stage.openAsAdmin("/migrate?vm=web-01");
   const { page, faults } = open;
   await ready(page);
-  await page.getByText("Converges", { exact: true }).waitFor();
+  await page.getByText(/^About .*, paused for/).waitFor();
+  await page.getByText("Converges", { exact: true }).waitFor({ state: "attached" });
   await expectAccessible(page);
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/moves\/[0-9a-f-]{36}$/);
@@ -57,13 +58,12 @@ test("an incompatible host shows the reason and requires an override; a compatib
   expect(why).toContain("grace would be");
   await page.goto("/migrate?vm=db-03");
   const row = page.getByRole("row").filter({ has: page.getByRole("radio", { name: "grace" }) });
-  await row.getByText(/^Not enough memory: .* short$/).click({ timeout: timeoutMs });
-  await row.getByText("grace would be").waitFor();
-  await row.getByText("Blocked", { exact: true }).waitFor();
+  await row.getByText(/Not enough memory: .* short$/).waitFor({ timeout: timeoutMs });
   // The current host is not a possible target.
   expect(await page.getByRole("radio").count()).toBe(4);
   expect(await page.getByRole("radio", { name: "ada" }).count()).toBe(0);
   await row.getByRole("radio").click();
+  await page.locator("summary", { hasText: "grace would be" }).waitFor({ timeout: timeoutMs });
   await page.getByRole("group", { name: "Ignore failed checks" }).waitFor({ timeout: timeoutMs });
   expect(await page.getByRole("button", { name: "Migrate to grace" }).getAttribute("aria-disabled")).toBe("true");
   await Promise.all([
@@ -130,19 +130,20 @@ test("before the hosts answer, the page has the VM's name and offers only other 
   await page.getByRole("radio", { name: "edsger" }).waitFor();
   expect(await page.getByRole("radio", { name: source ?? "", exact: true }).count()).toBe(0);
   answer();
-  const automatic = page.locator(".tl-where").getByText(/shortest network paths of \d hosts: /);
+  const automatic = page.getByText(/shortest network paths of \d hosts: /);
   expect(await automatic.textContent()).not.toContain("between the sites");
 });
 
-test("warnings are counted in the table and shown on request; only commands can be copied", async () => {
-  await using open = await stage.openAsAdmin("/migrate?vm=web-02");
+test("the page is short, and its checks open on request; only commands can be copied", async () => {
+  await using open = await stage.openAsAdmin("/migrate?vm=web-02&target=barbara", { width: 1_440, height: 900 });
   const { page } = open;
-  const warnings = page.getByText(/^Compatible, \d+ warnings?/);
-  const cell = page.getByRole("table", { name: "Targets" }).getByRole("cell").filter({ has: warnings }).first();
-  await cell.waitFor({ timeout: timeoutMs });
-  expect(await cell.getByRole("listitem").count()).toBe(0);
-  await cell.locator("summary").click();
-  await cell.getByRole("listitem").first().waitFor();
+  await ready(page);
+  await page.locator(".tl-labels").first().waitFor();
+  const wordsIn = async (selector: string): Promise<number> =>
+    (await page.locator(selector).innerText()).split(/\s+/).filter((word) => /\w/.test(word)).length;
+  expect((await wordsIn("main")) - (await wordsIn(".tl-map"))).toBeLessThanOrEqual(150);
+  expect(await page.locator("main").evaluate((main) => main.scrollHeight - main.clientHeight)).toBe(0);
+  await page.getByText(/^All \d+ checks$/).click();
   await expectAccessible(page);
   for (const code of await page.locator(".tl-checks code").allTextContents()) expect(code).toMatch(/^[a-z/-]+ /);
   expect(
@@ -157,7 +158,7 @@ test("from the click on “Migrate”, the form keeps its figures", async () => 
   await using open = await stage.openAsAdmin("/migrate?vm=mail");
   const { page } = open;
   await ready(page);
-  const prediction = page.locator(".tl-migrate__form .tl-panel", { hasText: "Convergence" });
+  const prediction = page.locator(".tl-migrate__form details", { hasText: "Convergence" });
   const figures = await prediction.textContent();
   let answer = (): void => undefined;
   const answered = new Promise<void>((resolve) => (answer = resolve));
@@ -184,7 +185,7 @@ test("a VM that is off migrates from its page, alone or with running VMs, and st
   await page.getByRole("button", { name: "Start", exact: true }).waitFor();
   await page.getByRole("button", { name: "Migrate", exact: true }).click();
   await page.getByText(/^trunkline migrate web-05 --to [a-z]+ --allow-offline$/).waitFor();
-  await page.getByText("The VM stays powered off").waitFor();
+  await page.getByRole("heading", { name: "The VM stays powered off" }).waitFor();
   await expectAccessible(page);
   await page.getByRole("button", { name: /^Migrate to / }).click();
   const result = page.getByText(/^web-05 is on \w+ and stays powered off\.$/);

@@ -23,6 +23,8 @@ import { Path } from "./path.tsx";
 import { Chart } from "../../charts/chart.tsx";
 import { duration, gibibytes, megabits, dataSize } from "../../show/units.ts";
 import { ratesOf, remainingCurve } from "./curve.ts";
+import { networkFacts } from "@trunkline/model";
+import { FactTiles } from "../../moves/fact-tiles.tsx";
 
 type Move = AnswerOf<"moves.show">;
 
@@ -79,7 +81,10 @@ function Shows({ move }: { readonly move: Move }) {
           )}
           {report?.network !== undefined && predicted?.bytes !== 0 && (
             <Panel title="Network">
-              <NetworkImpact network={report.network} />
+              <Stack>
+                <FactTiles facts={networkFacts(report)} />
+                <NetworkImpact network={report.network} />
+              </Stack>
             </Panel>
           )}
           {report !== null && report.checks.length > 0 && (

@@ -5,6 +5,6 @@ export const screen: ScreenEntry = {
   title: "Migrations",
   alsoCalled: ["moves", "tasks", "history"],
   help: "migrate",
-  nav: { order: 50 },
+  nav: { order: 70, section: "Activity" },
   shortcut: "g m",
 };

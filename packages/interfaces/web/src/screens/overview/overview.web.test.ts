@@ -23,9 +23,9 @@ test("a network fault has the same severity as on Fabric, and its fix opens from
 });
 
 test("loads are green until somebody should act", async () => {
-  await using open = await stage.openAsAdmin("/");
+  await using open = await stage.openAsAdmin("/hosts");
   const { page } = open;
-  const loads = page.getByRole("table", { name: "Host utilization" }).locator(".tl-load");
+  const loads = page.getByRole("table", { name: "Hosts" }).locator(".tl-load");
   await loads.first().waitFor();
   const bands = await loads.evaluateAll((found) =>
     found.map((each) => [Number.parseInt(each.textContent ?? "", 10), each.getAttribute("data-band")] as const),
@@ -35,11 +35,14 @@ test("loads are green until somebody should act", async () => {
   expect(known.filter(([percent, band]) => percent < 75 && band !== "low")).toEqual([]);
 });
 
-test("the balance is short, and its panel uses the width of its column", async () => {
+test("map, matrix and problems show the same missing VLAN, and selecting the problem marks its switch", async () => {
   await using open = await stage.openAsAdmin("/");
-  const box = await open.page.getByRole("region", { name: "Balance" }).boundingBox();
-  expect(box?.width).toBeGreaterThan(250);
-  expect(box?.height).toBeLessThan(500);
+  const { page } = open;
+  await page.locator('.tl-labels [data-kind="missing"]', { hasText: /VLAN 40.*\s+on port rack-b\/to-2/ }).waitFor();
+  const row = page.getByRole("table", { name: "Networks by host" }).getByRole("row", { name: /VLAN 40/ });
+  await row.locator('[data-title="barbara"]').getByRole("img", { name: "Failed" }).waitFor();
+  await page.getByRole("button", { name: /^VLAN 40 missing on rack-b/ }).click();
+  await page.locator('[data-device="rack-b"][data-selected="true"]').waitFor();
 });
 
 test("the capacity after a host failure leads to the restart plans", async () => {
@@ -55,11 +58,11 @@ test("the capacity names the hosts that it counts", async () => {
     await stage.service.client.call("maintenance.change", input, { signal: AbortSignal.timeout(60_000) });
   };
   await change("enter");
-  await using open = await stage.openAsAdmin("/");
+  await using open = await stage.openAsAdmin("/hosts");
   const { page, faults } = open;
-  const capacity = page.getByRole("region", { name: "Capacity (available hosts)" });
+  const capacity = page.getByRole("region", { name: "Available capacity" });
   await capacity.getByRole("link", { name: "3 of 4" }).waitFor();
-  await page.getByRole("row", { name: /^edsger (Evacuating|Maintenance mode)/ }).waitFor();
+  await page.getByRole("row", { name: /edsger (Evacuating|Maintenance mode)/ }).waitFor();
   await change("exit");
   await capacity.getByRole("link", { name: "4", exact: true }).waitFor();
   expect(faults).toEqual([]);

@@ -1,63 +1,108 @@
+import { useMemo } from "react";
+import { trombonePaths } from "@trunkline/fabric";
+import { connectedText, problemsText } from "@trunkline/model";
+import type { HostObservation } from "@trunkline/model";
+import { Stack } from "../../controls/columns.tsx";
+import { Panel } from "../../controls/panel.tsx";
+import { ScreenHead } from "../../controls/screen-head.tsx";
+import { VerdictList } from "../../controls/verdict.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { Columns, Stack } from "../../controls/columns.tsx";
-import { ScreenHead } from "../../controls/screen-head.tsx";
-import { Age } from "../../show/age.tsx";
+import { LiveMap } from "../../map/live-map.tsx";
+import { useMapView } from "../../map/map-view.ts";
+import { useTopologyData } from "../../map/topology-data.ts";
+import type { TopologyData } from "../../map/topology-data.ts";
+import { useMay } from "../../session/session.ts";
+import { SetupSteps } from "../../setup/setup-steps.tsx";
+import { sentence } from "../../show/error-text.ts";
+import { percent, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
-import { BalancePanel } from "./balance-panel.tsx";
 import { FailoverPanel } from "./failover-panel.tsx";
-import { FirstSteps, RemainingSteps } from "./first-steps.tsx";
-import { HealthPanel } from "./health-panel.tsx";
-import { LatestPanel } from "./latest-panel.tsx";
-import { LoadPanel } from "./load-panel.tsx";
-import { SizePanel } from "./size-panel.tsx";
-import { ProblemsPanel } from "./problems-panel.tsx";
+import { MatrixPanel } from "../../network/matrix-panel.tsx";
+import { ProblemsPanel, devicesOf } from "./problems-panel.tsx";
 import { StoriesPanel } from "./stories-panel.tsx";
+import "./overview.css";
+
+const slowly = { everyMs: limits.slowRefreshMs };
 
 export function Page() {
   const hosts = useAnswer("hosts.list", {});
-  const balance = useAnswer(
-    "balance.show",
-    { query: { maxMoves: limits.overviewMigrations } },
-    { everyMs: limits.slowRefreshMs },
-  );
+  const alarms = useAnswer("alarms.list", {}, slowly);
+  const isReal = useAnswer("service.about", {}, slowly).data?.isSimulated === false;
+  const isAdmin = useMay("admin");
+  const view = useMapView();
+  const isSummary = view.layer === "now" && view.get("view") !== "list";
+  const { fabric, data } = useTopologyData({ isSummary }, view.time);
+  const { index, placement } = data ?? {};
+  const trombones = useMemo(() => (index === undefined ? [] : trombonePaths(index, placement)), [index, placement]);
+  const { items = [], verdicts = [] } = alarms.data ?? {};
+  const problems = alarms.data && data && problemsText(items.length + trombones.length, verdicts);
   return (
     <>
       <ScreenHead
         title="Overview"
-        beside={
-          hosts.data !== undefined && (
-            <>
-              Updated <Age at={new Date(hosts.dataUpdatedAt).toISOString()} />
-            </>
-          )
-        }
+        beside={hosts.data?.items[0] !== undefined && <StatusLine hosts={hosts.data.items} {...{ problems, data }} />}
       />
       <AnswerView answer={hosts} name="hosts">
-        {({ items }) =>
-          items.length === 0 ? (
-            <FirstSteps />
+        {({ items: { length } }) =>
+          length === 0 ? (
+            <div data-state="empty">
+              <SetupSteps />
+            </div>
           ) : (
-            <Stack>
-              <StoriesPanel />
-              <FailoverPanel />
-              <RemainingSteps hosts={items} />
-              <Columns>
-                <Stack>
-                  <ProblemsPanel hosts={items} />
-                  <LoadPanel hosts={items} pressures={balance.data?.hosts ?? []} />
-                  <BalancePanel balance={balance} />
-                </Stack>
-                <Stack>
-                  <HealthPanel />
-                  <SizePanel hosts={items} />
-                  <LatestPanel />
-                </Stack>
-              </Columns>
-            </Stack>
+            <div className="tl-overview">
+              <Stack>
+                <div>
+                  <AnswerView answer={fabric} name="network">
+                    {() =>
+                      data && (
+                        <LiveMap
+                          {...{ data, view, trombones }}
+                          selected={devicesOf(view.get("problem"), items, trombones)}
+                        />
+                      )
+                    }
+                  </AnswerView>
+                </div>
+                <StoriesPanel />
+                <FailoverPanel />
+                {data?.matrix !== undefined && <MatrixPanel matrix={data.matrix} />}
+              </Stack>
+              <Stack>
+                <ProblemsPanel {...{ alarms, trombones }} />
+                {isReal && isAdmin && <SetupSteps canHide />}
+                {verdicts.length > 0 && (
+                  <Panel title="Health">
+                    <VerdictList verdicts={verdicts} hasLinks />
+                  </Panel>
+                )}
+              </Stack>
+            </div>
           )
         }
       </AnswerView>
     </>
+  );
+}
+
+interface StatusLineProps {
+  readonly hosts: readonly HostObservation[];
+  readonly problems: string | undefined;
+  readonly data: TopologyData | undefined;
+}
+
+function StatusLine({ hosts, problems, data }: StatusLineProps) {
+  const vms = data?.hasMoreVms === false && data.vmsOf.size > 0 ? [...data.vmsOf.values()].flat() : undefined;
+  const running = vms?.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen).length;
+  const ratios = [...(data?.links.values() ?? [])].flatMap(({ aToB, bToA }) =>
+    [aToB.ratio ?? [], bToA.ratio ?? []].flat(),
+  );
+  return (
+    <span className="tl-status">
+      {problems !== undefined && <strong>{sentence(problems)}</strong>}
+      <span>{connectedText(hosts)}</span>
+      {running !== undefined && <span>{plural(running, "VM")} running</span>}
+      {ratios.length > 0 && <span>{percent(Math.max(...ratios))} on the busiest link</span>}
+    </span>
   );
 }

@@ -5,6 +5,9 @@ export const screen: ScreenEntry = {
   title: "Overview",
   alsoCalled: ["dashboard", "summary", "alarms", "performance", "monitoring"],
   help: "alarms",
-  nav: { order: 10 },
+  nav: { order: 10, section: "Overview" },
   shortcut: "g o",
+  commands: [
+    { label: "Show the load of links", address: "/?layer=load", keys: "g t", alsoCalled: ["topology", "network map"] },
+  ],
 };

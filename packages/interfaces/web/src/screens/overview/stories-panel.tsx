@@ -1,14 +1,12 @@
+import { useQueryClient } from "@tanstack/react-query";
+import { useEffect } from "react";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
-import { Panel } from "../../controls/panel.tsx";
-import { ScreenLink } from "../../controls/screen-link.tsx";
-import { StateLabel } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import "./stories-panel.css";
 
-const storyRefreshMs = 1_000;
+const storyRefreshMs = 500;
 
 /** Only `trunkline demo` has stories. */
 export function StoriesPanel() {
@@ -20,35 +18,32 @@ function Stories() {
   const items = useAnswer("stories.list", {}, { everyMs: storyRefreshMs }).data?.items ?? [];
   const play = useAct("stories.play");
   const latest = items.find(({ state }) => state !== "ready");
+  const caption = latest?.lines.at(-1);
+  const queries = useQueryClient();
+  // The map must show what the caption says.
+  useEffect(() => {
+    if (caption === undefined) return;
+    for (const id of ["fabric.show", "alarms.list", "hosts.list"]) void queries.invalidateQueries({ queryKey: [id] });
+  }, [queries, caption]);
   return (
-    <Panel title="Stories" beside="The real controller runs four simulated hosts in two sites">
+    <section className="tl-stories" aria-label="Stories">
+      <p role="status">
+        {caption ?? "The real controller runs four simulated hosts in two sites. Choose a story, and watch the map."}
+        {latest?.activity !== undefined && <em aria-hidden="true"> {latest.activity}</em>}
+        {latest?.state === "done" && " The end."}
+      </p>
+      {items.map(({ name, title, state }) => (
+        <ActButton
+          key={name}
+          needs="admin"
+          variant="secondary"
+          isPending={state === "playing"}
+          onAct={() => play.mutate({ params: { name } })}
+        >
+          {title}
+        </ActButton>
+      ))}
       <ErrorAlert error={play.error} />
-      <div className="tl-stories">
-        {items.map(({ name, title, state }) => (
-          <ActButton
-            key={name}
-            needs="admin"
-            variant="secondary"
-            isPending={state === "playing"}
-            onAct={() => play.mutate({ params: { name } })}
-          >
-            {title}
-          </ActButton>
-        ))}
-      </div>
-      <div aria-live="polite">
-        {latest !== undefined && (
-          <>
-            <ol className="tl-story" aria-label={latest.title}>
-              {latest.lines.map((line, at) => (
-                <li key={`${at} ${line}`}>{line}</li>
-              ))}
-            </ol>
-            {latest.state === "done" && <StateLabel status="success">Finished</StateLabel>}{" "}
-            <ScreenLink to={latest.page.path}>{latest.page.title}</ScreenLink>
-          </>
-        )}
-      </div>
-    </Panel>
+    </section>
   );
 }

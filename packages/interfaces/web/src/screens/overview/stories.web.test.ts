@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { openPage, startBrowser } from "../../browser/browser.fixture.ts";
+import { migrate } from "../../browser/addresses.fixture.ts";
+import { logIn, openPage, startBrowser } from "../../browser/browser.fixture.ts";
 import { startService } from "../../browser/service.fixture.ts";
 import { expectAccessibleInBothThemes } from "../../browser/views.fixture.ts";
 
@@ -12,8 +13,9 @@ test("the link of the demo logs in, and a story plays after a day of history", a
   expect(items.some(({ createdAt }) => Date.now() - Date.parse(createdAt) > 20 * 3_600_000)).toBe(true);
   await page.goto(`/#token=${service.adminToken}`);
   await page.getByRole("button", { name: "A missing VLAN" }).click();
-  const story = page.getByRole("list", { name: "A missing VLAN" });
+  const story = page.getByRole("region", { name: "Stories" });
   await story.getByText(/does not carry VLAN 40/).waitFor();
+  await page.locator('.tl-labels [data-kind="missing"]').waitFor();
   await story.getByText(/has migrated to barbara/).waitFor();
   expect(page.url()).not.toContain(service.adminToken);
   await expectAccessibleInBothThemes(page);
@@ -32,4 +34,31 @@ test("another controller ignores a token in a link, and has no stories", async (
   ).rejects.toMatchObject({
     code: "story.unknown",
   });
+});
+
+test("pages, commands and API give the same figures for a migration and for its trombone", async () => {
+  await using service = await startService("demo");
+  await using browser = await startBrowser();
+  await using open = await openPage(browser, service);
+  const { page, faults } = open;
+  const body = { vm: "app-01", target: "edsger", dryRun: true };
+  const preview = await service.client.call("moves.create", { body }, { signal: AbortSignal.timeout(60_000) });
+  expect(preview).toMatchObject({ network: { effect: { isBetweenSites: true, predictedBps: 1_160e6 } } });
+  const added = "1.16 Gbit/s between the sites";
+  const printed = await service.command("migrate", "app-01", "--to", "edsger", "--dry-run");
+  expect(printed).toMatch(/^ +VLAN +VLAN 10 arrives[^]*^ +Uplink +\d+ %[^]*^ +Gateway /m);
+  expect(printed).toContain(added);
+  await logIn(page, service.adminToken, "/migrate?vm=app-01&target=edsger");
+  for (const place of [".tl-tiles", ".tl-labels", "table"])
+    await page.locator(place).getByText(added).first().waitFor();
+
+  for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
+  await page.goto("/");
+  const why = "560 Mbit/s goes from rack-b to rack-a";
+  await page.locator(".tl-labels").getByText("Trombone: 560 Mbit/s").waitFor();
+  await page.getByRole("region", { name: "Needs attention" }).getByText(why).waitFor();
+  const status = (await service.command("status")).replaceAll(/\s+/g, " ");
+  expect(status).toContain(why);
+  expect(status).toContain((await page.locator(".tl-status > *").allTextContents()).slice(0, 3).join("; "));
+  expect(faults).toEqual([]);
 });

@@ -14,12 +14,13 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import { PowerHosts } from "./power-hosts.tsx";
+import { Stack } from "../../controls/columns.tsx";
 
 export function Page() {
   const power = useAnswer("power.plan", {}, { everyMs: limits.slowRefreshMs });
   return (
     <>
-      <ScreenHead title="Power">
+      <ScreenHead title="Standby">
         <LevelButton feature={dpm} />
       </ScreenHead>
       <AnswerView answer={power} name="power plan">
@@ -36,40 +37,42 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
       <StateView
         kind="empty"
         title="No hosts"
-        what="Power management saves energy by powering off hosts that are not needed. Add the first host:"
+        what="Standby saves energy by powering off hosts that are not needed. Add the first host:"
         command="trunkline host add qemu+ssh://root@HOST/system"
       />
     );
   }
   return (
-    <Panels>
-      <Panel title="Energy" beside={`since ${dayAndTime(Date.parse(energy.since))}`}>
-        <Facts
-          rows={[
-            ["Saved", kilowattHours(energy.savedWh)],
-            ["Used", kilowattHours(energy.usedWh)],
-            ["Current power", change(`${Math.round(before.watts)} W`, `${Math.round(after.watts)} W`)],
-          ]}
-        />
-        {assumptions.map((assumption) => (
-          <p key={assumption} className="tl-subtle">
-            {sentence(assumption)}
-          </p>
-        ))}
-      </Panel>
-      <Panel title="Reserve" beside={`${plural(before.awakeHosts, "host")} on`}>
-        <Facts
-          rows={[
-            ["CPU demand", threads(outlook.nowThreads)],
-            ["Maximum CPU demand, short term", threads(outlook.soonThreads)],
-            ["Maximum CPU demand, long term", threads(outlook.laterThreads)],
-            ["CPU utilization", change(percent(before.cpuRatio), percent(after.cpuRatio))],
-            ["Memory assigned", change(percent(before.memoryRatio), percent(after.memoryRatio))],
-          ]}
-        />
-        <p className="tl-subtle">{sentence(outlook.basis)}</p>
-      </Panel>
-      <Panel title="Recommendations" isWide>
+    <Stack>
+      <Panels>
+        <Panel title="Energy" beside={`since ${dayAndTime(Date.parse(energy.since))}`}>
+          <Facts
+            rows={[
+              ["Saved", kilowattHours(energy.savedWh)],
+              ["Used", kilowattHours(energy.usedWh)],
+              ["Current power", change(`${Math.round(before.watts)} W`, `${Math.round(after.watts)} W`)],
+            ]}
+          />
+          {assumptions.map((assumption) => (
+            <p key={assumption} className="tl-subtle">
+              {sentence(assumption)}
+            </p>
+          ))}
+        </Panel>
+        <Panel title="Reserve" beside={`${plural(before.awakeHosts, "host")} on`}>
+          <Facts
+            rows={[
+              ["CPU demand", threads(outlook.nowThreads)],
+              ["Maximum CPU demand, short term", threads(outlook.soonThreads)],
+              ["Maximum CPU demand, long term", threads(outlook.laterThreads)],
+              ["CPU utilization", change(percent(before.cpuRatio), percent(after.cpuRatio))],
+              ["Memory assigned", change(percent(before.memoryRatio), percent(after.memoryRatio))],
+            ]}
+          />
+          <p className="tl-subtle">{sentence(outlook.basis)}</p>
+        </Panel>
+      </Panels>
+      <Panel title="Recommendations">
         {actions.length === 0 && <p className="tl-subtle">No recommendations</p>}
         {actions.length > 0 && (
           <DataTable
@@ -96,15 +99,17 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
         )}
         <CodeLine text="trunkline standby plan" />
       </Panel>
-      <Panel title="Hosts" isWide>
+      <Panel title="Hosts">
         <PowerHosts plan={plan} known={hosts} />
       </Panel>
-      <Savings
-        title="Energy saved by day (UTC)"
-        rows={energy.savedByDay?.map(({ day, savedWh }) => [day, savedWh] as const).toReversed()}
-      />
-      <Savings title="Energy saved by host" rows={energy.savedByHost?.map(({ host, savedWh }) => [host, savedWh])} />
-    </Panels>
+      <Panels>
+        <Savings
+          title="Energy saved by day (UTC)"
+          rows={energy.savedByDay?.map(({ day, savedWh }) => [day, savedWh] as const).toReversed()}
+        />
+        <Savings title="Energy saved by host" rows={energy.savedByHost?.map(({ host, savedWh }) => [host, savedWh])} />
+      </Panels>
+    </Stack>
   );
 }
 

@@ -2,11 +2,10 @@ import type { ScreenEntry } from "../../app/screen.ts";
 
 export const screen: ScreenEntry = {
   path: "/power",
-  title: "Power",
-  alsoCalled: ["DPM", "standby", "wake"],
+  title: "Standby",
+  alsoCalled: ["power", "DPM", "wake"],
   help: "save-power",
-  within: "/cluster",
   needsLibvirt: true,
-  nav: { order: 70 },
+  nav: { order: 63, section: "Automation" },
   shortcut: "g p",
 };

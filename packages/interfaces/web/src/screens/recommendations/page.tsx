@@ -1,14 +1,14 @@
 import "./recommendations.css";
 import { Button } from "@patternfly/react-core";
 import { useSearchParams, useNavigate } from "react-router";
-import { commandLine, listText } from "@trunkline/model";
+import { commandLine, listText, planCostText } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
 import { useEffect, useRef } from "react";
 import type { InputOf } from "@trunkline/api";
 import { drs } from "../../cluster/features.ts";
 import { LevelButton } from "../../cluster/level.tsx";
 import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
-import { ScoreHistogram } from "../../charts/score-histogram.tsx";
+import { PlanPicture } from "../../map/plan-picture.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Columns, Stack } from "../../controls/columns.tsx";
@@ -38,7 +38,7 @@ function HostTable({ plan: { hosts } }: { readonly plan: BalancePlan }) {
     (one, other) => one.before.score - other.before.score || one.host.localeCompare(other.host),
   );
   return (
-    <Panel title="Hosts before and after" beside="lowest score first">
+    <Panel title="Hosts before and after" beside="busiest first">
       <DataTable caption="Hosts before and after" columns={columns} rows={rows} keyOf={({ host }) => host} />
     </Panel>
   );
@@ -57,11 +57,6 @@ const columns: readonly Column<Row>[] = [
     title: "Memory assigned",
     isNumber: true,
     cell: ({ before, after }) => change(percent(before.memoryRatio), percent(after.memoryRatio)),
-  },
-  {
-    title: "Score",
-    isNumber: true,
-    cell: ({ before, after }) => change(before.score.toFixed(1), after.score.toFixed(1)),
   },
 ];
 
@@ -87,7 +82,7 @@ export function Page() {
   return (
     <>
       <ScreenHead
-        title="Recommendations"
+        title="Balancing"
         beside={answer.data !== undefined && <Age at={new Date(answer.dataUpdatedAt).toISOString()} />}
       >
         <LevelButton feature={drs} />
@@ -105,7 +100,6 @@ export function Page() {
               )}
               <Moves plan={plan} dismissed={dismissed} toggle={toggle} />
               <NotRecommended plan={plan} />
-              <HostTable plan={plan} />
             </Stack>
             <Stack>
               <ThresholdChoice
@@ -113,9 +107,7 @@ export function Page() {
                 counts={plan.movesByThreshold}
                 choose={(chosen) => set((next) => next.set("threshold", String(chosen)))}
               />
-              <Panel title="VMs by score" beside="before and after">
-                <ScoreHistogram hosts={plan.hosts} />
-              </Panel>
+              <HostTable plan={plan} />
             </Stack>
           </Columns>
         )}
@@ -132,20 +124,18 @@ interface MovesProps {
 
 function Moves({ plan, dismissed, toggle }: MovesProps) {
   const { accept, mayAccept, why } = useAccept();
-  const { score, moves, threshold } = plan;
+  const { moves, threshold } = plan;
   if (moves.length === 0) return plan.isIncomplete === true ? null : <NoMoves plan={plan} />;
   const accepted = moves.filter(({ vm }) => !dismissed.has(vm));
   return (
-    <Panel title="Recommendations" beside={`score ${points(score.before)} → ${points(score.after)} of 100`}>
+    <Panel title="Recommendations" beside={planCostText(plan)}>
+      <PlanPicture moves={accepted} />
       <DataTable
         caption="Recommended migrations"
         columns={moveColumns({ dismissed, toggle, accept, mayAccept })}
         rows={moves}
         keyOf={({ vm, target }) => `${vm} ${target}`}
       />
-      <p className="tl-recommended__note">
-        Gain and cost are score points. Gain: the improvement for all VMs together. Cost: the impact of the migration.
-      </p>
       <div className="tl-recommended__end">
         <CodeLine
           text={commandLine`trunkline balance --threshold ${threshold} --apply`}
@@ -160,15 +150,14 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
   );
 }
 
-function NoMoves({ plan: { hosts, score, threshold, held, rules } }: { readonly plan: BalancePlan }) {
+function NoMoves({ plan: { hosts, threshold, held, rules } }: { readonly plan: BalancePlan }) {
   const title = `No recommendations at threshold ${threshold}`;
   if (hosts.length === 0) return <StateView kind="empty" title={title} what="There are no hosts to balance." />;
-  const scoreText = `Balance score: ${points(score.before)} of 100.`;
   const isShort = hosts.some(({ before }) => Math.max(before.cpuRatio, before.memoryDemandRatio ?? 0) > 1);
   if (isShort || held.length > 0 || rules.some(({ state }) => state !== "kept"))
     return (
       <Panel title={title}>
-        <p>No migration solves the remaining problems. {scoreText}</p>
+        <p>No migration solves the remaining problems.</p>
       </Panel>
     );
   const full = hosts.flatMap(({ host, before }) => (bandOf(before.memoryRatio) === "full" ? [host] : []));
@@ -177,7 +166,7 @@ function NoMoves({ plan: { hosts, score, threshold, held, rules } }: { readonly 
     <StateView
       kind="all-good"
       title={title}
-      what={`No VM is short of CPU or memory. ${scoreText}`}
+      what="No VM is short of CPU or memory."
       next={full.length === 0 ? undefined : fullText}
     />
   );
@@ -190,10 +179,9 @@ function NotRecommended({ plan: { held, rules: outcomes, leftAlone = [] } }: { r
   return (
     <Panel title="Not recommended">
       <ul className="tl-recommended__held">
-        {held.map(({ host, move, why }) => (
+        {held.map(({ host, why }) => (
           <li key={`${host} ${why}`}>
-            <strong>{host}</strong> {move === null ? "" : `${move.name} to ${move.target}: `}
-            {why}
+            <strong>{host}:</strong> {why}
           </li>
         ))}
         {leftAlone.map(({ vms, why }) => (
@@ -211,8 +199,6 @@ function NotRecommended({ plan: { held, rules: outcomes, leftAlone = [] } }: { r
     </Panel>
   );
 }
-
-const points = (value: number): string => value.toFixed(1);
 
 interface ThresholdChoiceProps {
   readonly threshold: BalanceThreshold;
@@ -357,9 +343,6 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
       </>
     ),
   },
-  // A migration for a rule need not improve the balance.
-  { title: "Gain", isNumber: true, cell: ({ gain, mends }) => (mends.length > 0 ? "" : gain.toFixed(1)) },
-  { title: "Cost", isNumber: true, cell: ({ cost }) => cost.toFixed(1) },
   { title: "Duration", isNumber: true, cell: ({ predicted }) => duration(predicted.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ predicted }) => duration(predicted.downtimeMs) },
   {

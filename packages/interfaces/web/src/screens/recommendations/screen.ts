@@ -2,10 +2,9 @@ import type { ScreenEntry } from "../../app/screen.ts";
 
 export const screen: ScreenEntry = {
   path: "/recommendations",
-  title: "Recommendations",
-  alsoCalled: ["DRS", "balance", "load balancing"],
+  title: "Balancing",
+  alsoCalled: ["recommendations", "DRS", "balance", "load balancing"],
   help: "balance-load",
-  within: "/cluster",
-  nav: { order: 60 },
+  nav: { order: 61, section: "Automation" },
   shortcut: "g r",
 };

@@ -5,8 +5,7 @@ export const screen: ScreenEntry = {
   title: "Rules",
   alsoCalled: ["affinity", "anti-affinity"],
   help: "rules",
-  within: "/cluster",
-  nav: { order: 72 },
+  nav: { order: 64, section: "Automation" },
   shortcut: "g u",
   commands: [{ label: "Add rule", address: "/rules?add=yes", alsoCalled: ["new rule"] }],
 };

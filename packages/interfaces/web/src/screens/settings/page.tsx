@@ -16,7 +16,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { AlarmMail } from "./alarm-mail.tsx";
 import { AlarmWebhook } from "./alarm-webhook.tsx";
-import { AutomationChecklist } from "./automation-checklist.tsx";
+import { SetupSteps } from "../../setup/setup-steps.tsx";
 import { Configuration } from "./configuration.tsx";
 import { OwnPassword } from "./own-password.tsx";
 import { Tokens } from "./tokens.tsx";
@@ -57,7 +57,7 @@ export function Page() {
             )}
           </AnswerView>
         </Panel>
-        <AutomationChecklist />
+        <SetupSteps />
         {isAdmin ? (
           <>
             <Users />
@@ -75,6 +75,7 @@ export function Page() {
         {[drs, ha, dpm].map((feature) => (
           <FeatureSettings key={feature.path} feature={feature} />
         ))}
+        <GroupSettings title="Migrations" group="migration" />
         <GroupSettings title="Storage pools (Storage DRS)" group="storage" />
         <GroupSettings title="Alarm thresholds" group="alarms" />
         <GroupSettings title="Update window" group="updates" />

@@ -69,7 +69,7 @@ test("the role and the password of a user can be edited", async () => {
 test("settings have labels and units, explain wrong values, and change the automation only after a question", async () => {
   await using open = await stage.openAsAdmin("/settings");
   const { page, faults } = open;
-  const panel = page.getByRole("region", { name: "Power management (DPM)" });
+  const panel = page.getByRole("region", { name: "Standby (DPM)" });
   const time = panel.getByLabel("Observe the load for");
   expect(await time.inputValue()).toBe("15");
   await time.fill("2000");
@@ -88,7 +88,7 @@ test("settings have labels and units, explain wrong values, and change the autom
   await storage.getByRole("button", { name: "Save" }).click();
   await storage.getByRole("button", { name: "Default of Delete old images" }).waitFor();
   await page
-    .getByRole("region", { name: "Load balancing (DRS)" })
+    .getByRole("region", { name: "Balancing (DRS)" })
     .getByRole("button", { name: "Change automation" })
     .click();
   await page.getByRole("dialog").getByRole("radio", { name: "Fully automated" }).check();

@@ -5,6 +5,6 @@ export const screen: ScreenEntry = {
   title: "Simulator",
   alsoCalled: ["what if"],
   help: "simulator",
-  nav: { order: 95 },
+  nav: { order: 65, section: "Automation" },
   shortcut: "g i",
 };

@@ -6,7 +6,7 @@ export const screen: ScreenEntry = {
   alsoCalled: ["datastores", "storage pools", "disks", "free space", "storage vMotion", "storage DRS"],
   help: "manage-storage",
   needsLibvirt: true,
-  nav: { order: 45 },
+  nav: { order: 50, section: "Storage" },
   shortcut: "g d",
   commands: [
     { label: "Move disk", address: "/storage?show=disks", alsoCalled: ["storage migration", "storage vMotion"] },

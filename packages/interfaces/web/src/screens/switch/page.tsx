@@ -48,7 +48,7 @@ export function Page() {
         title={name}
         beside={isKnown && switches.data !== undefined && <SwitchState {...{ added, silence }} />}
       >
-        {isKnown && <ScreenLink to={`/topology?at=${encodeURIComponent(name)}`}>Show on map</ScreenLink>}
+        {isKnown && <ScreenLink to={`/?at=${encodeURIComponent(name)}`}>Show on map</ScreenLink>}
         {added !== undefined && (
           <>
             <Remove name={name} />

@@ -72,7 +72,7 @@ const columns: readonly Column<VlanRow>[] = [
       segment === undefined ? (
         id
       ) : (
-        <ScreenLink to={`/topology?${new URLSearchParams({ layer: "vlan", segment }).toString()}`}>{id}</ScreenLink>
+        <ScreenLink to={`/?${new URLSearchParams({ layer: "vlan", segment }).toString()}`}>{id}</ScreenLink>
       ),
   },
   { title: "Name", cell: ({ name }) => name || unknown },

@@ -5,6 +5,6 @@ export const screen: ScreenEntry = {
   title: "Switches",
   alsoCalled: ["SNMP", "switch ports"],
   help: "switches",
-  nav: { order: 48 },
+  nav: { order: 41, section: "Network" },
   commands: [{ label: "Add switch", address: "/switches?add=yes" }],
 };

@@ -5,7 +5,6 @@ export const screen: ScreenEntry = {
   title: "Host updates",
   alsoCalled: ["patches", "upgrade", "reboot", "Lifecycle Manager", "Update Manager", "remediate"],
   help: "update-hosts",
-  within: "/cluster",
   needsLibvirt: true,
-  nav: { order: 74 },
+  nav: { order: 21, section: "Hosts" },
 };

@@ -133,10 +133,10 @@ export function Page() {
                 </Panel>
               </Stack>
             </Panels>
+            <LoadCurves loads={loads} span={span} network="Network" />
             {first?.power === "running" && <Slowdowns id={first.id} />}
             {details.data !== undefined && <Devices vm={details.data} />}
             {first !== undefined && first.power !== "shutoff" && <Peers vm={first.id} />}
-            <LoadCurves loads={loads} span={span} network="Network" />
             <Targets vm={id} name={first?.name ?? id} source={first?.host} isOff={first?.power === "shutoff"} />
           </Stack>
         )}

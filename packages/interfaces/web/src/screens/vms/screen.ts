@@ -16,7 +16,7 @@ export const screen: ScreenEntry = {
     "edit settings",
   ],
   help: "manage-vms",
-  nav: { order: 40 },
+  nav: { order: 30, section: "Virtual machines" },
   shortcut: "g v",
   commands: [
     {

@@ -1,0 +1,97 @@
+/** Chooses the devices and links that the map draws. Without known switches, the networks of the hosts take their place. */
+import { gatewayAddressText, linkId } from "@trunkline/fabric";
+import type { FabricIndex } from "@trunkline/fabric";
+import { listText, unreadSwitches } from "@trunkline/model";
+import type { NetworkMatrix } from "@trunkline/model";
+import { limits } from "../limits.ts";
+import { layoutOf } from "./layout.ts";
+import type { LayoutDevice, LayoutLink, MapLayout } from "./layout.ts";
+
+export interface DrawnLink extends LayoutLink {
+  readonly id: string;
+  /** No test has proven this connection. */
+  readonly isUnknown?: boolean;
+}
+
+export interface Drawing {
+  readonly layout: MapLayout;
+  readonly links: readonly DrawnLink[];
+  /** Hosts are small and show no VMs, and their links end at their rack. */
+  readonly isDense: boolean;
+  /** Texts that replace the name and the kind of a device. */
+  readonly texts: ReadonlyMap<string, { readonly title: string; readonly note: string }>;
+}
+
+export interface DrawingOptions {
+  /** Leaves out details, so that the whole cluster fits on the screen. */
+  readonly isSummary: boolean;
+  readonly isNarrow: boolean;
+  /** In a large cluster, only these hosts are drawn. */
+  readonly hosts?: readonly string[] | undefined;
+}
+
+type Network = NetworkMatrix["networks"][number];
+
+const networkDevice = ({ id }: Network): string => `network ${id}`;
+export const networkLink = (network: Network, host: string): string => `${networkDevice(network)} ${host}`;
+
+export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined, options: DrawingOptions): Drawing {
+  const { isSummary, isNarrow } = options;
+  const { fabric } = index;
+  const hasSwitches = fabric.devices.some(({ kind, name }) => kind === "switch" && name !== unreadSwitches);
+  const networks = isSummary && !hasSwitches ? shownNetworks(matrix) : [];
+  const all = fabric.devices.filter(({ kind }) => kind === "host").map(({ name }) => name);
+  const hosts = new Set(all.length > limits.hostsWithVms ? (options.hosts ?? all) : all);
+  const isDrawn = ({ name, kind }: LayoutDevice): boolean => {
+    if (kind === "host") return hosts.has(name);
+    if (kind === "external") return !isSummary;
+    if (name === unreadSwitches) return networks.length === 0;
+    const below = index.linksOf(name).filter(({ far }) => index.device(far.device)?.kind === "host");
+    return below.length === 0 || below.some(({ far }) => hosts.has(far.device));
+  };
+  const devices = [
+    ...fabric.devices.filter(isDrawn),
+    ...networks.map((network) => ({ name: networkDevice(network), kind: "switch" })),
+  ];
+  const names = new Set(devices.map(({ name }) => name));
+  const links = [
+    ...fabric.links.map((link): DrawnLink => ({ id: linkId(link), a: link.a, b: link.b })),
+    ...networks.flatMap((network) =>
+      network.cells
+        .filter(({ state, vms }) => state !== "missing" || vms.length > 0)
+        .map(({ host, state }) => ({
+          id: networkLink(network, host),
+          a: { device: host },
+          b: { device: networkDevice(network) },
+          isUnknown: state === "unknown",
+        })),
+    ),
+  ].filter(({ a, b }) => names.has(a.device) && names.has(b.device));
+  const isDense = isSummary && hosts.size > limits.hostsWithVms;
+  return {
+    layout: layoutOf(devices, links, isNarrow && hosts.size <= limits.hostsZoomedOut, isDense),
+    links,
+    isDense,
+    texts: new Map([
+      [unreadSwitches, { title: "Switches", note: "not added yet" }],
+      ...networks.map((one) => [networkDevice(one), { title: one.label, note: gatewayNote(index, one) }] as const),
+    ]),
+  };
+}
+
+/** The matrix lists all networks. The map has room for those with a fault and those with the most VMs. */
+function shownNetworks(matrix: NetworkMatrix | undefined): readonly Network[] {
+  const isFaulty = ({ cells }: Network): number => Number(cells.some(({ state }) => state === "missing"));
+  return (matrix?.networks ?? [])
+    .toSorted((one, other) => isFaulty(other) - isFaulty(one) || other.vms.length - one.vms.length)
+    .slice(0, limits.networksOnMap);
+}
+
+/** A VM with one NIC shows which segment a network is. */
+export const segmentOf = (index: FabricIndex, { vms }: Network): string | undefined =>
+  vms.map((vm) => index.endpoint(vm)?.nics).find((nics) => nics?.length === 1)?.[0]?.segment;
+
+function gatewayNote(index: FabricIndex, network: Network): string {
+  const addresses = index.gatewaysIn(segmentOf(index, network) ?? "").map(gatewayAddressText);
+  return addresses.length === 0 ? "network" : `gateway ${listText(addresses)}`;
+}
