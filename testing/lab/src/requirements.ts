@@ -4,7 +4,7 @@ import { findKernel, unpackerOf } from "./guest-image/kernel-modules.ts";
 import { LabError } from "./lab-error.ts";
 import { toolEnvironment } from "./process/run.ts";
 import type { LabPlan } from "./topology/lab-plan.ts";
-import { releaseRoot } from "./world/releases.ts";
+import { layersOf } from "./world/releases.ts";
 import { systemsOf } from "./world/system.ts";
 
 const TOOLS: Readonly<Record<string, string>> = {
@@ -63,7 +63,9 @@ function toolsOf(plan: LabPlan, hasAgents: boolean): Readonly<Record<string, str
     ...unpackers(),
     ...(plan.bridges.length > 0 ? OPEN_VSWITCH_TOOLS : {}),
     ...(plan.san === undefined ? {} : SAN_TOOLS),
-    ...(systemsOf(plan).some(({ release }) => !existsSync(releaseRoot(release))) ? { debootstrap: "debootstrap" } : {}),
+    ...(systemsOf(plan).some(({ release, like }) => !layersOf(release, like).every(existsSync))
+      ? { debootstrap: "debootstrap" }
+      : {}),
     ...(systemsOf(plan).some(({ ssh }) => ssh !== "none") ? SSH_TOOLS : {}),
     ...(hasAgents ? AGENTS : {}),
     ...(plan.speakers.length > 0 ? ROUTING_TOOLS : {}),

@@ -47,6 +47,7 @@ import { ensurePki } from "./world/pki.ts";
 import { ensureNamespace, namespaceExists } from "./world/namespaces.ts";
 import { ensurePorts, ensureSwitch, probeDatapath, vsctl } from "./world/open-vswitch.ts";
 import { ensureDefaultRoute, ensureRoutes, makeForwarding } from "./world/routing.ts";
+import { ensureDistribution } from "./world/distributions.ts";
 import { ensureReleases } from "./world/releases.ts";
 import { ensureSan } from "./world/san.ts";
 import { ensureSystem, prepareSystems } from "./world/system.ts";
@@ -200,6 +201,7 @@ async function buildHosts(context: LabContext, guestParts: Promise<GuestParts>):
     buildSystemPrograms(context),
     ensurePki(context),
   ]);
+  await forEachInParallel(context.plan.hosts, (host) => ensureDistribution(context, host));
   await awaitAll([ensureSan(context), startHypervisors(context, guestParts)]);
 }
 
@@ -247,7 +249,7 @@ async function startSystems(context: LabContext): Promise<void> {
 async function startHypervisors(context: LabContext, guestParts: Promise<GuestParts>): Promise<void> {
   const releases = new Map<string | undefined, HostPlan[]>();
   for (const host of context.plan.hosts) {
-    const release = host.system?.release;
+    const release = host.system?.like ?? host.system?.release;
     releases.set(release, [...(releases.get(release) ?? []), host]);
   }
   await forEachInParallel([...releases.values()], (hosts) => startHostsOfRelease(context, hosts, guestParts));

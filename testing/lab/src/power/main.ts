@@ -17,6 +17,7 @@ import type { HostPlan, NodePlan } from "../topology/lab-plan.ts";
 import { LabError } from "../lab-error.ts";
 import { identify, signalProcess } from "../process/identity.ts";
 import { waitFor } from "../process/wait.ts";
+import { ensureDistribution } from "../world/distributions.ts";
 import { chosenEmulator } from "../world/emulator.ts";
 import { ensureKeeper, ensureLibvirtd, keeperPid } from "../world/hypervisor.ts";
 import { setLink } from "../world/links.ts";
@@ -133,6 +134,7 @@ async function startHost(context: LabContext, host: HostPlan): Promise<void> {
   }
   if (host.system !== undefined) {
     await ensureKeeper(context, host);
+    await ensureDistribution(context, host);
     await wrapEmulator(context, host, chosenEmulator(context.plan, context.state.state.acceleration));
   }
   await ensureLibvirtd(context, host);

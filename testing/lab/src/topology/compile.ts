@@ -87,10 +87,11 @@ function compileHosts(lookup: Lookup, bridges: readonly BridgePlan[]): readonly 
   return lookup.topology.hosts.map((spec): HostPlan => {
     const node = lookup.node(spec.name);
     const hasLinuxBridges = spec.network === "linux-bridges";
-    const hasSystem = hasLinuxBridges || spec.ssh || spec.release !== undefined || spec.upgrade !== undefined;
+    const hasSystem = hasLinuxBridges || spec.ssh || (spec.release ?? spec.upgrade ?? spec.like) !== undefined;
     const releases = {
       ...(spec.release === undefined ? {} : { release: spec.release }),
       ...(spec.upgrade === undefined ? {} : { upgrade: spec.upgrade }),
+      ...(spec.like === undefined ? {} : { like: spec.like }),
     };
     return {
       node,

@@ -87,11 +87,14 @@ export type LispPlan = {
     }
 );
 
+export type Distribution = "rhel" | "ubuntu";
+
 /** An operating system for one node: a root folder with its own users, settings and software (world/system.ts). */
 export type SystemPlan = {
   readonly node: NodePlan;
   readonly release?: string;
   readonly upgrade?: string;
+  readonly like?: Distribution;
   /** Servers accept SSH logins. Clients have keys for all servers. */
   readonly ssh: "server" | "client" | "none";
 };

@@ -48,6 +48,8 @@ export const hostSchema = (hasSan: boolean) =>
     release: release.optional(),
     /** Release that the host's simulated package manager installs. The host has it after a reboot. */
     upgrade: release.optional(),
+    /** Debian 13 with the programs and defaults of this distribution. It replaces `release` and `upgrade`. */
+    like: z.enum(["rhel", "ubuntu"]).optional(),
     memoryMiB: z.int().min(64),
     /**
      * Processor threads of the host in the inventory. Without this value, each host would report all processors of the

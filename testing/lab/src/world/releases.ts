@@ -13,8 +13,10 @@ import { RELEASE_BUILD_TIMEOUT_MS, RELEASE_PROGRESS_MS } from "../limits.ts";
 import { tailOf } from "../process/daemon.ts";
 import { runUnchecked, throwIfCancelled, toolEnvironment } from "../process/run.ts";
 import { withLock } from "../state/lock.ts";
+import type { Distribution } from "../topology/lab-plan.ts";
 
 const SCRIPT = fileURLToPath(new URL("../../host/release.sh", import.meta.url));
+const LAYER_SCRIPT = fileURLToPath(new URL("../../host/containers/layer.sh", import.meta.url));
 const DEFAULT_FOLDER = "/var/cache/trunkline/releases";
 const DEFAULT_MIRROR = "http://deb.debian.org/debian";
 
@@ -51,6 +53,12 @@ const COMPLETE_PACKAGES = [
   "initramfs-tools grub-pc",
 ].flatMap((line) => line.split(" "));
 
+/** Additions to a complete host for a host that is `like` another distribution. */
+const DISTRIBUTION_PACKAGES: Readonly<Record<Distribution, readonly string[]>> = {
+  rhel: ["firewalld", "network-manager", "gawk"],
+  ubuntu: ["rust-coreutils", "sudo-rs", "ufw", "netplan.io"],
+};
+
 export type BuildOptions = {
   readonly log?: ((line: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -74,6 +82,14 @@ export function releaseRoot(release: string | undefined): string {
   return release === undefined || release === ownRelease() ? "/" : cachePath(release, ...PACKAGES);
 }
 
+const completeRoot = (): string => cachePath("complete", ...COMPLETE_PACKAGES);
+const layerFolder = (like: Distribution): string =>
+  cachePath(`like-${like}`, ...COMPLETE_PACKAGES, ...DISTRIBUTION_PACKAGES[like]);
+
+/** Returns the folders that make up the root folder of a host, the uppermost first. */
+export const layersOf = (release: string | undefined, like: Distribution | undefined): readonly string[] =>
+  like === undefined ? [releaseRoot(release)] : [join(layerFolder(like), "layer"), completeRoot()];
+
 /** Builds missing releases. Each needs some minutes and 700 MB of disk space. */
 export async function ensureReleases(context: LabContext): Promise<void> {
   const releases = new Set(
@@ -82,6 +98,11 @@ export async function ensureReleases(context: LabContext): Promise<void> {
     ),
   );
   for (const release of releases) await ensureRoot(release, releaseRoot(release), PACKAGES, context);
+  for (const like of new Set(context.plan.hosts.flatMap(({ system }) => system?.like ?? []))) {
+    const root = await ensureCompleteRoot(context);
+    const command = (into: string) => ["sh", LAYER_SCRIPT, root, into, ...DISTRIBUTION_PACKAGES[like]];
+    await ensureCached({ title: `the programs of ${like}`, folder: layerFolder(like), command }, context);
+  }
 }
 
 /**
@@ -89,7 +110,7 @@ export async function ensureReleases(context: LabContext): Promise<void> {
  * /usr/sbin/policy-rc.d keeps packages from starting services.
  */
 export async function ensureCompleteRoot(options: BuildOptions = {}): Promise<string> {
-  return ensureRoot("trixie", cachePath("complete", ...COMPLETE_PACKAGES), COMPLETE_PACKAGES, options);
+  return ensureRoot("trixie", completeRoot(), COMPLETE_PACKAGES, options);
 }
 
 /** Builds a Debian root folder with these packages, if it is missing. */

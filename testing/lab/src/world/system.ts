@@ -12,7 +12,7 @@ import { isAlive } from "../process/identity.ts";
 import { run, runUnchecked } from "../process/run.ts";
 import type { LabPlan, SystemPlan } from "../topology/lab-plan.ts";
 import { inNamespace, inBuildNamespace } from "./namespaces.ts";
-import { releaseRoot } from "./releases.ts";
+import { layersOf } from "./releases.ts";
 import { prepareSoftware, releaseOf } from "./software.ts";
 
 const SCRIPT = fileURLToPath(new URL("../../host/system.sh", import.meta.url));
@@ -65,7 +65,7 @@ export async function ensureSystem(context: LabContext, system: SystemPlan): Pro
   const { plan, state } = context;
   // Mount the checkout directly: changed files may appear in their old version through the overlay.
   const mounted = ssh === "client" ? [CLIENT_FOLDER, ...nodeFolder()] : [];
-  const words = [plan.folder, node.name, releaseRoot(releaseOf(system)), ssh, ...mounted];
+  const words = [plan.folder, node.name, layersOf(releaseOf(system), system.like).join(":"), ssh, ...mounted];
   for (const folder of ["own", "run"]) mkdirSync(join(node.folder, folder), { recursive: true });
   await ensureDaemon(context, {
     node: node.name,
