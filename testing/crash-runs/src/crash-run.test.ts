@@ -147,7 +147,8 @@ describe("a controller that is killed at each moment of a migration to a host wi
       }
       expect(problems).toEqual([]);
     },
-    timeoutMs,
+    // The copy of a disk polls both hosts every second, which gives 300 kill points while an answer is lost.
+    4 * timeoutMs,
   );
 
   it("would be detected if a definition kept the names of its source", () => {

@@ -40,7 +40,12 @@ function sourceNamed(name: string, nic: NicSource, { bridges, networks }: HostNe
   const network = networks.known ? networks.value.find((one) => one.name === first) : undefined;
   const isAmbiguous = (bridge === undefined) === (network === undefined);
   if (rest.length === 0 && (isAmbiguous ? nic.network === undefined : bridge !== undefined))
-    return { bridge: name, ...(bridge?.make === "openvswitch" && { isOpenVSwitch: true }) };
+    return {
+      bridge: name,
+      ...((bridge === undefined ? nic.isOpenVSwitch === true : bridge.make === "openvswitch") && {
+        isOpenVSwitch: true,
+      }),
+    };
   return defined({
     network: first,
     portGroup: rest.length === 0 ? undefined : rest.join("/"),
@@ -55,11 +60,13 @@ export function networksOffered({ bridges, networks }: HostNetworking): readonly
   return [...new Set([...bridges.map(({ name }) => name), ...ofLibvirt])];
 }
 
-/** A definition is never changed to a name that the target may lack. */
+export const whyUnlisted = ({ networks, unread }: HostNetworking): string | undefined =>
+  networks.known ? unread.linux : networks.why;
+
 export function whyNotOffered(target: string, to: NicSource, networking: HostNetworking): string | undefined {
   const [name = "", offered] = [networkNameOf(to), networksOffered(networking)];
   if (offered.includes(name)) return undefined;
-  const why = networking.networks.known ? networking.unread.linux : networking.networks.why;
+  const why = whyUnlisted(networking);
   return why === undefined
     ? `${target} has no bridge, active libvirt network or port group ${name}; it has ${listText(offered) || "none"}`
     : `it is unknown whether ${target} has the network ${name}: ${why}`;

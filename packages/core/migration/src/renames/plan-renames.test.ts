@@ -54,7 +54,12 @@ function plan(
     ...(renames?.networks ?? []).map(({ to }) => networkNameOf(to)),
     ...(renames?.images ?? []).map(({ path }) => path),
   ];
-  return { renames, names, problems: checks.map(({ severity, message }) => `${severity}: ${message}`).join("; ") };
+  return {
+    renames,
+    checks,
+    names,
+    problems: checks.map(({ severity, message }) => `${severity}: ${message}`).join("; "),
+  };
 }
 
 const toNetwork = (to: string, from = "br0") => ({ requested: { networks: [{ from, to }] } });
@@ -97,6 +102,14 @@ describe("the names of a VM on its target", () => {
     ["would have the same path /fast/a", plan(toPlace("fast"), {}, [file("/srv/a"), file("/data/a")])],
   ])("block: %s", (message, { problems }) => {
     expect(problems).toMatch(new RegExp(`^block: .*${message}`));
+  });
+
+  test("may be accepted by a person only if the target cannot list its bridges", () => {
+    const unread = { ...target, unread: { linux: "no shell" } };
+    expect(plan({ ...toNetwork("br9"), networking: unread }).checks).toMatchObject([
+      { rule: "network-mapping", severity: "block" },
+    ]);
+    expect(plan(toNetwork("br9")).checks).toMatchObject([{ rule: "network-name", severity: "block" }]);
   });
 
   test("allow a plain bridge for a NIC whose tag came from its network", () => {

@@ -23,7 +23,7 @@ import type {
 } from "@trunkline/model";
 import type { Known } from "../checks/known.ts";
 import type { HostNetworking } from "../checks/network/nic-facts.ts";
-import { whyNotConnectable, whyNotOffered, withNamesOf } from "./network-renames.ts";
+import { whyNotConnectable, whyNotOffered, whyUnlisted, withNamesOf } from "./network-renames.ts";
 
 export interface RequestedNames extends Pick<MoveOptions, "networks" | "storage"> {
   /** The options may be meant for other VMs of a batch, so this VM need not have all their networks and disks. */
@@ -102,8 +102,10 @@ function networkBlocks({ vm, target, networking }: RenameFacts): readonly CheckR
     return why === undefined ? [] : [`the NIC ${nic.mac} cannot get its network on ${target}: ${why}`];
   });
   const fix = `choose another network with --network, or correct the names that ${target} remembers`;
-  return (missing.length > 0 ? missing : unfit).map((message) => ({
-    rule: "network-name",
+  // A person may know the networks of a host that cannot list them.
+  const rule = unfit.length === 0 && whyUnlisted(networking) !== undefined ? "network-mapping" : "network-name";
+  return [...missing, ...unfit].map((message) => ({
+    rule,
     severity: "block",
     subject: vm.name,
     message,

@@ -39,6 +39,8 @@ export function commandOptions(options: Options): readonly CommandOptions[] {
       "--no-handover": handover === false,
       "--allow-offline": options.allowOffline,
     },
+    ...(options.networks ?? []).map(({ from, to }) => ({ "--network": `${from}=${to}` })),
+    ...(options.storage ?? []).map(({ to }) => ({ "--storage": to })),
     ...accept.map((rule) => ({ "--accept": rule })),
   ];
 }
