@@ -117,3 +117,27 @@ test("used and assigned memory have the same names and figures on both pages of 
   await page.goto("/migrate?vm=web-02");
   expect(await free.textContent()).toBe(ofList);
 });
+
+test("an added host remembers a name, refuses a folder that it lacks, and forgets the name", async () => {
+  await stage.service.client.call(
+    "hosts.add",
+    { body: { uri: "qemu+ssh://root@hedy/system" } },
+    { signal: AbortSignal.timeout(60_000) },
+  );
+  await using open = await stage.openAsAdmin("/hosts/hedy");
+  const { page } = open;
+  const [panel, dialog] = [page.getByRole("region", { name: "Own names" }), page.getByRole("dialog")];
+  await panel.getByRole("button", { name: "Add name" }).click();
+  await dialog.getByLabel("Kind").selectOption("Folder");
+  await dialog.getByLabel("On the other hosts").fill("/srv/old");
+  await dialog.getByLabel("On hedy").fill("none");
+  await dialog.getByRole("button", { name: "Add name" }).click();
+  await dialog.getByText("hedy reports no storage pool none").waitFor();
+  await expectAccessible(page);
+  await dialog.getByLabel("On hedy").fill("san");
+  await dialog.getByRole("button", { name: "Add name" }).click();
+  await panel.getByText("/srv/san").waitFor();
+  await panel.getByRole("button", { name: "Remove" }).click();
+  await dialog.getByRole("button", { name: "Remove" }).click();
+  await panel.getByText("None.").waitFor();
+});

@@ -40,6 +40,7 @@ import { PowerControls } from "./power-controls.tsx";
 import { Storage } from "./storage.tsx";
 import "./host.css";
 import { powerTexts } from "../../show/power-text.ts";
+import { OwnNames } from "./own-names.tsx";
 
 const shownVms = 50;
 
@@ -147,6 +148,7 @@ export function Page() {
             <LoadCurves loads={loads} span={span} network="VM network" />
             <Network host={name} profile={profile} />
             {isOwn && <Storage host={name} />}
+            {isOwn && <OwnNames host={name} />}
             <Panel
               title="Migrations"
               beside={<ScreenLink to={`/events?about=${encodeURIComponent(name)}`}>Tasks and events</ScreenLink>}

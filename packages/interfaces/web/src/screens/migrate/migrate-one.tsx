@@ -30,6 +30,7 @@ import { useClose } from "./use-close.ts";
 import type { Options } from "../../moves/options.ts";
 import { TargetTable, usePreviewTo } from "../../moves/target-table.tsx";
 import { PreviewView } from "./preview-view.tsx";
+import { TargetNames, namesOf } from "./target-names.tsx";
 
 /** Name and host of the VM are known before the hosts have answered. */
 export function MigrateOne({ vm }: { readonly vm: string }) {
@@ -65,8 +66,13 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
     { vm, target: chosen ?? "", ...options },
     { enabled: chosen !== null && !isFrozen },
   );
-  const report = chosen === null ? automatic : toChosen;
+  const plain = chosen === null ? automatic : toChosen;
   const target = chosen ?? automatic.data?.target;
+  const names = namesOf(search, plain.data);
+  const hasNames = target !== undefined && Object.keys(names).length > 0;
+  const spec = { ...options, ...names };
+  const renamed = usePreview("moves.create", { vm, target: target ?? "", ...spec }, { enabled: hasNames && !isFrozen });
+  const report = hasNames && plain.data !== undefined ? renamed : plain;
   const { name, host: source } = observed;
   const isOff = observed.power === "shutoff";
   const navigate = useNavigate();
@@ -86,8 +92,8 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
 
   const choose = (host: string | null): void => {
     const next = new URLSearchParams(search);
-    // Failed checks that the user has accepted apply to one target only.
-    next.delete("accept");
+    // Accepted checks, networks and pools apply to one target only.
+    for (const option of ["accept", "network", "storage"]) next.delete(option);
     if (host === null) next.delete("target");
     else next.set("target", host);
     setSearch(next, { replace: true });
@@ -96,7 +102,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
     event.preventDefault();
     if (!isReady || isFrozen) return;
     create.mutate(
-      { body: { vm, target, ...options } },
+      { body: { vm, target, ...spec } },
       {
         onSuccess: (answer) => {
           if ("request" in answer) void navigate(`/moves/${answer.request.id}`);
@@ -123,7 +129,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
       </>
     );
   }
-  const command = commandLine`trunkline migrate ${name} --to ${target ?? "HOST"} ${commandOptions(options)}`;
+  const command = commandLine`trunkline migrate ${name} --to ${target ?? "HOST"} ${commandOptions(spec)}`;
   const isRisky = options.allowPostCopy === true || options.mode === "postcopy";
   return (
     <form onSubmit={submit} onKeyDown={onKeyDown}>
@@ -144,6 +150,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
             {...{ vm, source, options, isFrozen, chosen, choose }}
             automatic={hasNoTarget ? "No compatible host" : (automatic.data?.target ?? "Selecting a host …")}
           />
+          {plain.data?.networkChoices !== undefined && <TargetNames key={target} plain={plain.data} />}
           {!isReadOnly && <AdvancedOptions isOff={isOff} isManaged={observed.allows !== undefined} />}
           {report.data !== undefined && <AcceptBlocks checks={report.data.checks} />}
         </Stack>
@@ -172,10 +179,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
         />
       )}
       <div className="tl-page-end">
-        <CodeLine
-          text={command}
-          curl={curlOf("moves.create", { body: { vm, target: target ?? "HOST", ...options } })}
-        />
+        <CodeLine text={command} curl={curlOf("moves.create", { body: { vm, target: target ?? "HOST", ...spec } })} />
         <Button variant="link" onClick={close}>
           Cancel
         </Button>

@@ -215,3 +215,29 @@ test("a missing VLAN can be fixed on the page, which starts no migration", async
   await page.getByRole("button", { name: "Migrate to barbara", disabled: false }).waitFor({ timeout: timeoutMs });
   expect([await hostOf("build-01"), faults]).toEqual([before, []]);
 });
+
+test("selects the network that packets have proven, and offers the pools of the target", async () => {
+  await using open = await stage.openAsAdmin("/hosts");
+  const { page } = open;
+  // All simulated hosts have the same bridge.
+  await page.route(/\/api\/v1\/moves$/, async (route) => {
+    const response = await route.fetch();
+    const networkChoices = [{ from: "br0", to: "br0", offered: ["br-dmz", "br-lan"], match: "br-lan" }];
+    await route.fulfill({
+      response,
+      json: { ...((await response.json()) as object), outcome: "refused", networkChoices },
+    });
+  });
+  await page.goto("/migrate?vm=web-02");
+  const network = page.getByLabel("Network for br0");
+  expect(await network.locator(":checked").textContent({ timeout: timeoutMs })).toBe("br-lan (proven by packets)");
+  await page.getByText("--network br0=br-lan").waitFor();
+  await page.getByLabel("Storage pool", { exact: true }).selectOption("san");
+  await Promise.all([
+    page.waitForRequest((request) => request.postData()?.includes('"to":"br-dmz"}],"storage":[{"to":"san"}]') === true),
+    network.selectOption("br-dmz"),
+  ]);
+  await page.getByText("--network br0=br-dmz --storage san").waitFor();
+  await expectAccessible(page);
+  await page.unrouteAll({ behavior: "wait" });
+});
