@@ -96,7 +96,10 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   if (predicted?.bytes === 0) return { severity: "pass", figure: "not used", detail: "nothing is copied" };
   const [busiest] = network?.loads ?? [];
   if (busiest === undefined || predicted === null)
-    return unknown("the load of the links between the hosts cannot be predicted", steps.switches);
+    return unknown(
+      "the load of the links between the hosts cannot be predicted",
+      `${steps.controller}, and ${steps.switches}`,
+    );
   const { from, to, capacityBps, beforeBps, peakBps } = busiest;
   const link = from === unreadSwitches ? `into ${to}` : to === unreadSwitches ? `out of ${from}` : `${from} to ${to}`;
   const load = capacityBps === null ? rateText(peakBps) : ratioText(peakBps / capacityBps);
@@ -107,7 +110,7 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   if (beforeBps === null) return { ...unknown(`${where}; other traffic is not measured`, steps.controller), figure };
   if (worst !== undefined) return { ...unknown(worst.message, worst.fix ?? steps.switches), figure };
   return {
-    severity: peakBps > capacityBps || !predicted.converges ? "warn" : "pass",
+    severity: peakBps >= capacityBps || !predicted.converges ? "warn" : "pass",
     figure,
     detail: `${where}, with ${rateText(beforeBps)} of other traffic`,
   };

@@ -42,10 +42,11 @@ await using open = await openPage(browser, service);
 const { page, faults } = open;
 await logIn(page, service.adminToken);
 for (const { name, address, open: openDialog } of places) {
-  await page.setViewportSize({ width: 1_280, height: 800 });
+  await page.setViewportSize({ width: 1_440, height: 900 });
   await page.goto(address);
   await settled(page);
   await openDialog?.(page);
+  if (name === "overview" || name === "migrate") await page.locator(".tl-labels").first().waitFor();
   if (address.startsWith("/migrate?vm="))
     await page.getByRole("button", { name: /^Migrate to /, disabled: false }).waitFor();
   if (address.startsWith("/simulator")) {

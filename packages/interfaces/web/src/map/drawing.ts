@@ -67,9 +67,12 @@ export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined,
         })),
     ),
   ].filter(({ a, b }) => names.has(a.device) && names.has(b.device));
-  const isDense = isSummary && hosts.size > limits.hostsWithVms;
+  const isLarge = hosts.size > limits.hostsWithVms;
+  const isDense = isSummary && (isLarge || isNarrow);
+  // In a column, links pass behind other devices. A few small hosts fit side by side even on a phone.
+  const isColumn = isNarrow && hosts.size <= limits.hostsZoomedOut && (isLarge || !isSummary);
   return {
-    layout: layoutOf(devices, links, isNarrow && hosts.size <= limits.hostsZoomedOut, isDense),
+    layout: layoutOf(devices, links, isColumn, isDense),
     links,
     isDense,
     texts: new Map([

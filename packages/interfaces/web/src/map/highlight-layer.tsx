@@ -25,6 +25,7 @@ interface LayerProps {
 
 /** From the widest to the narrowest, so that all bands of a link stay visible. */
 const kinds = ["full", "copy", "flow", "trombone", "missing"] as const;
+const [labelWidth, lift] = [240, 20];
 const curveDepth = 56;
 /** Labels do not shrink below their size at this zoom. */
 const readableZoom = 0.8;
@@ -32,9 +33,17 @@ const readableZoom = 0.8;
 const topOf = (box: Box): Point => ({ x: centre(box).x, y: box.y });
 const bottomOf = (box: Box): Point => ({ x: centre(box).x, y: box.y + box.height });
 
+/** The label of a short link between neighbours stands above them. */
+function middleOf(line: Line): Point {
+  const { x, y } = pointOn(line, 0.5);
+  const isTight = line.from.y === line.to.y && Math.abs(line.from.x - line.to.x) < labelWidth;
+  return { x, y: isTight ? y - lift : y };
+}
+
 export function HighlightLayer({ lines, places }: LayerProps) {
   const { highlights } = useContext(EmphasisContext);
-  const { links: figures, hosts } = useTopology();
+  const { links: figures, hosts, drawing } = useTopology();
+  const most = drawing.isDense ? 1 : limits.labelsPerPlace;
   const scale = useStore(({ transform: [, , zoom] }) =>
     highlights.length === 0 ? 1 : Math.max(1, readableZoom / zoom),
   );
@@ -55,7 +64,7 @@ export function HighlightLayer({ lines, places }: LayerProps) {
     const [line, box] = [lines.get(label.link ?? ""), places.get(host ?? label.device)];
     const side = kind === "copy" || kind === "flow" ? "below" : "above";
     const at =
-      line !== undefined && host === undefined ? pointOn(line, 0.5) : box && (side === "above" ? topOf : bottomOf)(box);
+      line !== undefined && host === undefined ? middleOf(line) : box && (side === "above" ? topOf : bottomOf)(box);
     return at === undefined ? [] : [{ kind, text: label.lines.join("\n"), side, at }];
   });
   return (
@@ -76,10 +85,10 @@ export function HighlightLayer({ lines, places }: LayerProps) {
       {[...grouped(labels, ({ at }) => `translate(${at.x}px, ${at.y}px)`)].map(([place, own]) => (
         <div key={place} className="tl-labels" style={{ transform: `${place} scale(${scale})` }}>
           <div data-side={own[0]?.side}>
-            {own.slice(0, limits.labelsPerPlace).map(({ kind, text }, at) => (
+            {own.slice(0, most).map(({ kind, text }, at) => (
               <span key={`${at} ${kind}`} data-kind={kind}>
                 {text}
-                {at === limits.labelsPerPlace - 1 && own.length > at + 1 && `, and ${own.length - at - 1} more`}
+                {at === most - 1 && own.length > at + 1 && `\nand ${own.length - at - 1} more`}
               </span>
             ))}
           </div>

@@ -34,6 +34,7 @@ export function PlanPicture({ moves, fault }: PlanPictureProps) {
       links: linksOfHost(index, target),
       label: { lines: [fault], device: target },
       vms,
+      devices: [target],
     }));
   }, [data?.index, data?.placement, key, isAfter, fault]);
   if (data === undefined || data.layout.devices.length === 0) return null;

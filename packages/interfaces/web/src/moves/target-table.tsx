@@ -74,7 +74,7 @@ function columnsOf(asked: Asked): readonly Column<HostObservation>[] {
   );
   return [
     { title: "Result", cell: cell((report) => <Verdict report={report} />) },
-    { title: "Free", isNumber: true, cell: (host) => gibibytes(memoryLeftMiB(host)) },
+    { title: "Free for VMs", isNumber: true, cell: (host) => gibibytes(memoryLeftMiB(host)) },
   ];
 }
 

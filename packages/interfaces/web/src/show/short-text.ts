@@ -1,6 +1,7 @@
 import { gibibytes } from "./units.ts";
 
 const checkTexts: Readonly<Record<string, string>> = {
+  "bridge-present": "Bridge not available",
   "cpu-compatible": "CPU not compatible",
   "disk-copy": "Disk cannot be copied",
   "disk-reachable": "Disk not accessible",

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { emptyFabric, indexFabric, withTraffic } from "@trunkline/fabric";
+import { hostName } from "@trunkline/model";
+import type { NetworkMatrix } from "@trunkline/model";
+import { drawingOf } from "./drawing.ts";
+import { missingNetworks } from "./highlights.ts";
+
+const hosts = ["h1", "h2", "h3"].map(hostName);
+const cards = hosts.map((device) => ({ device, port: "eno1", carriesVms: true, carriesMigrations: true }));
+const index = indexFabric(
+  withTraffic({
+    ...emptyFabric,
+    devices: hosts.map((name) => ({ name, kind: "host", ports: [] })),
+    measured: { vms: [], gateways: [], cards },
+  }),
+);
+const cells = (["ok", "unknown", "missing"] as const).map((state, at) => ({
+  host: hostName(`h${at + 1}`),
+  state,
+  message: "",
+  vms: state === "missing" ? ["vm1"] : [],
+}));
+const matrix: NetworkMatrix = { hosts, readiness: [], networks: [{ id: "br0", label: "br0", vms: ["vm1"], cells }] };
+
+it("without switches, the map joins the hosts to their networks, and marks the missing one", () => {
+  const { layout, links, texts } = drawingOf(index, matrix, { isSummary: true, isNarrow: false });
+  expect(layout.devices.map(({ name }) => texts.get(name)?.title ?? name)).toEqual(["br0", ...hosts]);
+  expect(links.map(({ isUnknown }) => isUnknown)).toEqual([false, true, false]);
+  const red = missingNetworks(index, matrix).flatMap((highlight) => highlight.links);
+  expect(links.filter(({ id }) => red.includes(id)).map(({ a }) => a.device)).toEqual(["h3"]);
+});
