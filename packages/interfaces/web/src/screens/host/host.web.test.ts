@@ -140,4 +140,5 @@ test("an added host remembers a name, refuses a folder that it lacks, and forget
   await panel.getByRole("button", { name: "Remove" }).click();
   await dialog.getByRole("button", { name: "Remove" }).click();
   await panel.getByText("None.").waitFor();
+  expect(await panel.getByText("/srv/san").count()).toBe(0);
 });
