@@ -30,6 +30,9 @@ test.runIf(process.getuid?.() === 0)(
       `<network><name>lan</name><forward mode='bridge'/><bridge name='${bridge}'/><virtualport type='openvswitch'/></network>`,
     );
     await virsh(lab, "h2", "net-create", network);
+    const stored = join(folder, "vm1.xml");
+    writeFileSync(stored, await virsh(lab, "h1", "dumpxml", "vm1", "--migratable"));
+    await virsh(lab, "h1", "define", stored);
     await virsh(lab, "h1", "desc", "vm1", "--config", "for the next start");
 
     for (const [host, from, to, source] of [
