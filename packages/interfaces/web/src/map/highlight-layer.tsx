@@ -25,7 +25,7 @@ interface LayerProps {
 
 /** From the widest to the narrowest, so that all bands of a link stay visible. */
 const kinds = ["full", "copy", "flow", "trombone", "missing"] as const;
-const [labelWidth, lift] = [240, 20];
+const [labelWidth, lift, drop] = [240, 20, 36];
 const curveDepth = 56;
 /** Labels do not shrink below their size at this zoom. */
 const readableZoom = 0.8;
@@ -33,10 +33,11 @@ const readableZoom = 0.8;
 const topOf = (box: Box): Point => ({ x: centre(box).x, y: box.y });
 const bottomOf = (box: Box): Point => ({ x: centre(box).x, y: box.y + box.height });
 
-/** The label of a short link between neighbours stands above them. */
+/** A label covers the middle of a link between two tiers. It stands above two neighbours that are close together. */
 function middleOf(line: Line): Point {
   const { x, y } = pointOn(line, 0.5);
-  const isTight = line.from.y === line.to.y && Math.abs(line.from.x - line.to.x) < labelWidth;
+  if (line.from.y !== line.to.y) return { x, y: y + drop };
+  const isTight = Math.abs(line.from.x - line.to.x) < labelWidth;
   return { x, y: isTight ? y - lift : y };
 }
 

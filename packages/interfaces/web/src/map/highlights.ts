@@ -83,7 +83,7 @@ export function trafficOf(index: FabricIndex, flows: readonly Flow[], placement:
         : { kind: "flow", links };
     }),
     ...[...grouped(far, ({ link }) => link)].map(([link, own]): Highlight => {
-      const lines = [`${rateText(own.reduce((sum, { bps }) => sum + bps, 0))} between the sites`];
+      const lines = [`${rateText(own.reduce((sum, { bps }) => sum + bps, 0))} between the sites`, "in total"];
       return { kind: "trombone", links: [], label: { lines, link, device: own[0]?.from ?? "" } };
     }),
   ];
