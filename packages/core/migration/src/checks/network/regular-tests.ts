@@ -6,6 +6,7 @@ import type { NetworkTest } from "../../matrix/used-networks.ts";
 import type { MoveFacts } from "../facts.ts";
 import { heldText, isConclusive } from "../held-blocks.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
+import type { VlanProof } from "./nic-facts.ts";
 import { vlansOfNic } from "./vlan-uplinks.ts";
 import { isRouted } from "./vlan-verdict.ts";
 import { hasRequestedNetwork } from "./network-mapping.ts";
@@ -38,7 +39,10 @@ export function knownProblemsOfTarget(
 ): readonly CheckResult[] {
   const { vm, source, target, vlanProofs, fabric } = facts;
   if (source === target) return [];
-  const untested = vm.nics.filter((nic) => !vlanProofs.some((proof) => proof.mac === nic.mac && isConclusive(proof)));
+  // After a failure of the source, a passed test may be that of a VM on any other host.
+  const counts = (proof: VlanProof): boolean =>
+    isConclusive(proof) && (facts.sourceHost.known || (proof.isHeard.known && !proof.isHeard.value));
+  const untested = vm.nics.filter((nic) => !vlanProofs.some((proof) => proof.mac === nic.mac && counts(proof)));
   const gaps = untested.flatMap((nic) =>
     testsOf(facts, nic, tests).flatMap(({ label, there, areJoined }): readonly CheckResult[] => {
       if (there?.state !== "missing" || there.group === undefined || areJoined) return [];
