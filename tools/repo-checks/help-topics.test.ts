@@ -16,7 +16,7 @@ function wrongPagesOf({ path, text }: SourceFile): readonly string[] {
     .flatMap(({ text: message, line }) =>
       [
         ...[...message.matchAll(/\bdocs\/(?:\w+\/)?([\w-]+)\.md\b/g)].map(([, page]) => `say: trunkline help ${page}`),
-        ...[...message.matchAll(/\btrunkline help ([a-z-]+)/g)].flatMap(([, page = ""]) =>
+        ...[...message.matchAll(/\btrunkline help ([a-z][a-z-]*)/g)].flatMap(([, page = ""]) =>
           topics.has(page) ? [] : [`there is no page ${page}`],
         ),
       ].map((problem) => `${path}:${line}: ${problem}`),

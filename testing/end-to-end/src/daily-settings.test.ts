@@ -41,7 +41,7 @@ it("a new webhook gets alarms at once, its failure is an alarm, and its path sta
   const server = createServer((request, response) => response.writeHead(status).end(request.url));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
-  expect(await output("setting set alarms.holdMs 1s")).toContain("is 1000");
+  expect(await output("setting set alarms.holdMs 1s")).toContain("is 1s (stored as 1000)");
   await output(`alarm webhook http://127.0.0.1:${(server.address() as AddressInfo).port}/hidden-path`);
   await eventually("alarm history").toMatch(/raised .*could not be sent by webhook/);
   status = 200;
@@ -59,7 +59,7 @@ it("the tasks and events of a VM have its alarms", async () => {
 it("recommendations use the saved threshold, unless the command names another", async () => {
   await output("setting set balance.threshold 2");
   expect(await output("balance")).toContain("at threshold 2;");
-  expect(await output("balance --threshold 1")).toContain("at threshold 1;");
+  expect(await output("balance --threshold 1")).toContain("at threshold 1\n");
 });
 
 it("the dry run of an update names a window that is closed", async () => {

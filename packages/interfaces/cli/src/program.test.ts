@@ -34,7 +34,7 @@ describe("the command tree", () => {
     const { commands } = await buildProgram();
     expect(outline.map(({ about }) => about)).toEqual(commands.map((command) => command.description()));
     expect(outline).toContainEqual({
-      usage: "migrate <vm>",
+      usage: "migrate <vm...>",
       about: "migrate a running VM to another host",
       aliases: [],
     });

@@ -53,21 +53,14 @@ export function usedNetworks(
   );
   return [...grouped(uses, ({ network }) => network.id).values()]
     .flatMap((alike) =>
-      alike
-        .slice(0, 1)
-        .map(({ network, user: first }): UsedNetwork => ({
-          ...network,
-          users: [...new Set(alike.map(({ user }) => user))],
-          on: (host, networking) =>
-            host === first.host
-              ? networking
-              : withNamesOf(
-                  networking,
-                  [network.nic],
-                  namesOfHost(inventory, first.host),
-                  namesOfHost(inventory, host),
-                ),
-        })),
+      alike.slice(0, 1).map(({ network, user: first }): UsedNetwork => ({
+        ...network,
+        users: [...new Set(alike.map(({ user }) => user))],
+        on: (host, networking) =>
+          host === first.host
+            ? networking
+            : withNamesOf(networking, [network.nic], namesOfHost(inventory, first.host), namesOfHost(inventory, host)),
+      })),
     )
     .filter(
       ({ nic, users, on }) =>

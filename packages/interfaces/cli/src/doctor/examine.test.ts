@@ -170,7 +170,7 @@ describe("configuration and inventory", () => {
 describe("hosts", () => {
   it("that were added by command are also examined, with and without an inventory", async () => {
     const store = await openStore({ path: join(state(), "journal.db"), clock: systemClock });
-    const late = ["sh", "-c", "echo 1000000000000", "sh"];
+    const late = ["sh", "-c", "echo 1000000000.000000000", "sh"];
     const uri = "qemu+tcp://127.0.0.1:2/system";
     await store.intents.putHost({ name: hostName("added"), uri, shell: late });
     await store.intents.putHost({ name: hostName("gone"), uri: "qemu+tcp://127.0.0.1:3/system", shell: late });
@@ -199,7 +199,7 @@ describe("hosts", () => {
   - { name: wrong, uri: "${uri()}", migration: { address: 192.0.2.7 }, shell: [env] }
   - { name: dumb, uri: "${uri()}", migration: { address: 192.0.2.8 } }
   - { name: bare, uri: "${uri()}" }
-  - { name: late, uri: "${uri()}", shell: [sh, -c, "echo 1000000000000", sh] }
+  - { name: late, uri: "${uri()}", shell: [sh, -c, "echo 1000000000.000000000", sh] }
   - { name: odd, uri: "${uri()}", shell: [sh, -c, "echo noon", sh] }
   - { name: shut, uri: "${uri()}", migration: { address: 192.0.2.9 }, shell: [sh, -c, "echo no route >&2; exit 255", sh] }
   - { name: hung, uri: "${uri()}", shell: [sh, -c, "exec sleep 600", sh] }

@@ -20,12 +20,10 @@ export function matrixLines({ hosts, networks, readiness }: NetworkMatrix): Line
   );
   const reasons = [...grouped(open, ({ host, message, fix }) => `${host} ${message} ${fix}`).values()].flatMap(
     (alike) =>
-      alike
-        .slice(0, 1)
-        .map(({ host, message, fix }) => ({
-          message: `${listText(alike.map(({ label }) => label))} on ${host}: ${message}`,
-          fix,
-        })),
+      alike.slice(0, 1).map(({ host, message, fix }) => ({
+        message: `${listText(alike.map(({ label }) => label))} on ${host}: ${message}`,
+        fix,
+      })),
   );
   const problems = [...reasons, ...readiness.flatMap(({ checks }) => checks)];
   return [

@@ -113,7 +113,12 @@ export class BalanceLoop implements BalancePlane {
   }
 
   /** @param rules replaces the current rules. @param only the migrations that the plan may contain. */
-  async planWith(rules: readonly Rule[], spec: BalanceSpec, signal: AbortSignal, only?: PreviewedMoves): Promise<BalancePlan> {
+  async planWith(
+    rules: readonly Rule[],
+    spec: BalanceSpec,
+    signal: AbortSignal,
+    only?: PreviewedMoves,
+  ): Promise<BalancePlan> {
     return await this.#planOf(spec, signal, { rules }, only);
   }
 
@@ -136,10 +141,19 @@ export class BalanceLoop implements BalancePlane {
     return !isStillUseful({ ...expected, arrivals, resting: new Map() }, settings.threshold, { vm, target }, later);
   }
 
-  async #planOf(spec: BalanceSpec, signal: AbortSignal, other: Partial<Snapshot> = {}, only?: PreviewedMoves): Promise<BalancePlan> {
+  async #planOf(
+    spec: BalanceSpec,
+    signal: AbortSignal,
+    other: Partial<Snapshot> = {},
+    only?: PreviewedMoves,
+  ): Promise<BalancePlan> {
     const expected = await this.#expected({ ...this.#history.smooth(this.#options.snapshot()), ...other });
     const { watchMs } = this.#options.settings;
-    return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs, only }, spec, signal);
+    return await balancePlan(
+      { ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs, only },
+      spec,
+      signal,
+    );
   }
 
   async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "spreadMemory">> {
