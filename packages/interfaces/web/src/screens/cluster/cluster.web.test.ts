@@ -168,7 +168,7 @@ test("a violated rule leads to the migration that fixes it, which has priority 1
   const row = page.getByRole("table", { name: "Recommended migrations" }).getByRole("row").nth(1);
   await row.getByText("Fixes rule databases").waitFor();
   expect(await row.getByRole("cell").first().textContent()).toBe("1");
-  expect(await row.getByRole("cell").nth(2).textContent()).toBe("");
+  expect(await row.getByRole("cell").nth(2).textContent()).toMatch(/^[\d.]+ s$/);
   expect(await page.getByText("Rule databases", { exact: true }).count()).toBe(0);
   await page.getByText("DRS: Manual").waitFor();
   await page.getByText(/^1: 1 migration$/).waitFor();
