@@ -102,6 +102,7 @@ describe.runIf(process.getuid?.() === 0)("the matrix", { timeout: completeHostsM
     await expectAlarmsFor([ports[0], ports[2], ports[3]]);
     for (const wanted of drawCases(drawPorts, drawingMs, 1)) await expectAlarmsFor(wanted);
     await expectAlarmsFor([]);
+    expect(await alarms()).toEqual([]);
   });
 
   test("a quiet time raises no alarm", async () => {

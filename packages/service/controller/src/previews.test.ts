@@ -62,9 +62,9 @@ async function hostAfter(
     if (hasPreview) await subjects[subject].preview(service);
     await service.vms.power(cluster.vm("newcomer").id, { action: "start", host: h2 }, "ann", never);
     for (let request = 0; request < requests; request += 1) {
-      await subjects[subject]
-        .act(service)
-        .catch((error: unknown) => expect(error).toMatchObject({ code: "plan.changed" }));
+      await subjects[subject].act(service).catch((error: unknown) => {
+        if (!(error instanceof Error && "code" in error && error.code === "plan.changed")) throw error;
+      });
       await clock.sleep(120_000, never);
     }
     await service.stop(AbortSignal.abort());

@@ -63,6 +63,8 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       updates: refuse,
       add: refuse,
       setMigrationAddress: refuse,
+      names: refuse,
+      setNames: refuse,
       remove: refuse,
       previewEvacuation: refuse,
       enterMaintenance: refuse,

@@ -83,7 +83,11 @@ async function play(size: Parameters<typeof stageOf>[0], story: (stage: Stage) =
   const run = async (): Promise<void> => {
     await stage.service.start();
     await stage.minutes(1);
-    await story(stage).finally(async () => await stage.service.stop(AbortSignal.abort()));
+    try {
+      await story(stage);
+    } finally {
+      await stage.service.stop(AbortSignal.abort());
+    }
   };
   await clock.run(run());
   await store.close();

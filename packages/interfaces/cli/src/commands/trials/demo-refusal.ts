@@ -33,9 +33,11 @@ export async function migrateWithoutVlan(client: Client, vm: string, target: Hos
   const printer = progressPrinter({ verbose: false });
   try {
     await change(whole, broken);
-    return await requestAndFollow(client, { vm, target }, printer, interrupt.signal).finally(
-      async () => await change(broken, whole),
-    );
+    try {
+      return await requestAndFollow(client, { vm, target }, printer, interrupt.signal);
+    } finally {
+      await change(broken, whole);
+    }
   } finally {
     printer.end();
     interrupt.release();

@@ -43,6 +43,7 @@ test("map, matrix and problems show the same missing VLAN, and selecting the pro
   await row.locator('[data-title="barbara"]').getByRole("img", { name: "Failed" }).waitFor();
   await page.getByRole("button", { name: /^VLAN 40 missing on rack-b/ }).click();
   await page.locator('[data-device="rack-b"][data-selected="true"]').waitFor();
+  expect(open.faults).toEqual([]);
 });
 
 test("the capacity after a host failure leads to the restart plans", async () => {
