@@ -63,7 +63,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       updates: refuse,
       add: refuse,
       setMigrationAddress: refuse,
-      names: refuse,
+      names: (host) => ({ host, isDeclared: false }),
       setNames: refuse,
       remove: refuse,
       previewEvacuation: refuse,
