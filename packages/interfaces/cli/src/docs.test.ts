@@ -58,9 +58,8 @@ it.each([
   expect(await refusalsOf(line.split(" "))).toEqual([expect.stringMatching(reason)]);
 });
 
-it("Start and Tasks can be read in an hour", () => {
-  const words = guides.flatMap((page) => (page === "README.md" ? [] : (read(page).match(/\S+/g) ?? [])));
-  expect(words.length).toBeLessThan(14_000);
+it.each(guides)("%s can be read in ten minutes", (page) => {
+  expect((read(page).match(/\S+/g) ?? []).length).toBeLessThan(2_000);
 });
 
 it("every table of the manual has a heading for each column", () => {

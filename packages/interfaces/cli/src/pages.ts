@@ -1,15 +1,13 @@
 /** Finds the pages of the manual. A page's topic is its file name, which is unique across the folders of docs/. */
-import { readdirSync } from "node:fs";
+import { readFileSync, readdirSync } from "node:fs";
 
 const pagesFolder = new URL("../../../../docs/", import.meta.url);
 
-/** Topics of earlier releases, and the pages that have their content. */
-export const topicAliases: ReadonlyMap<string, string> = new Map([
-  ["figures", "measurements"],
-  ["guide", "first-migration"],
-  ["moves", "migrate"],
-  ["silence", "client-outage"],
-]);
+/** Returns further names of pages, such as the topics of earlier releases, with the topic of each. */
+export function topicAliases(): ReadonlyMap<string, string> {
+  const aliases = JSON.parse(readFileSync(new URL("aliases.json", pagesFolder), "utf8")) as Record<string, string>;
+  return new Map(Object.entries(aliases));
+}
 
 /** Returns the file of each topic, sorted by topic. */
 export function pageFiles(): ReadonlyMap<string, URL> {

@@ -1,6 +1,6 @@
 /**
  * Calculates the best placement with the solver HiGHS. Each column is a kind of host with a possible set of VMs and its
- * lost points. HiGHS selects one column per host, so that every VM is placed. The lost points follow docs/reference/balance.md
+ * lost points. HiGHS selects one column per host, so that every VM is placed. The lost points follow docs/contributors/decisions.md
  * and use no code of the scheduler.
  */
 import highsLoader from "highs";

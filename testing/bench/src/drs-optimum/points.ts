@@ -1,4 +1,4 @@
-/** Lost points per VM as defined in docs/reference/balance.md. This independent implementation verifies the planner. */
+/** Lost points per VM as defined in docs/contributors/decisions.md. This independent implementation verifies the planner. */
 
 export const pointsOfVm = (cpuRatio: number, memoryRatio: number): number =>
   Math.max(lost(cpuRatio, 0.5, 20), lost(memoryRatio, 0.85, 5));

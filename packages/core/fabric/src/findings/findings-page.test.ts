@@ -26,9 +26,10 @@ test("the examples in docs/reference/findings.md are messages of the golden file
   expect(findings.map(({ sentence }) => sentence)).toEqual(expect.arrayContaining(examples));
 });
 
-test("docs/reference/findings.md names every threshold and every distance limit", () => {
+test("docs/contributors/decisions.md names every threshold and every distance limit", () => {
+  const decisions = readFileSync(fileURLToPath(new URL("../../../../../docs/contributors/decisions.md", import.meta.url)), "utf8");
   const names = [...Object.keys(defaultPolicy), "moveRateBps", "budgetBps", ...Object.keys(distanceLimits)];
-  expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+  expect(names.filter((name) => !decisions.includes(`\`${name}\``))).toEqual([]);
 });
 
 /** Reads the severities of each rule from tables with the columns `finding` and `severity`. */

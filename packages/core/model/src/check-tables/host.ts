@@ -131,7 +131,7 @@ export const hostTables = {
     "shared-memory": [warn("the VM gets a copy of the memory, without the programs that share it on the source")],
     "other-manager": [
       block(
-        "[another system](balance.md#vms-that-another-system-manages) manages the VM, and would expect it on the source, unless the inventory's `manageVmsOf` names that system",
+        "[another system](../tasks/balance-load.md#vms-that-another-system-manages) manages the VM, and would expect it on the source, unless the inventory's `manageVmsOf` names that system",
         "migrate the VM with that system; [accept](checks.md#accepting-a-block) the block if the system is gone",
       ),
     ],

@@ -83,11 +83,11 @@ export const storageTables = {
       ),
       block("`incremental`: the target lacks the file", "create an image above the same backing file"),
       block(
-        "`incremental`: something [needs](storage.md#before-a-file-is-overwritten-or-deleted) the target's file, or this is unknown",
+        "`incremental`: something [needs](../tasks/manage-storage.md#before-a-file-is-overwritten-or-deleted) the target's file, or this is unknown",
         "choose another target",
       ),
       block(
-        "`incremental`: the target's image has another format, size or backing file, has snapshots, or holds data that is not this VM's [leftover](disks.md#disks-that-are-copied-with-a-migration)",
+        "`incremental`: the target's image has another format, size or backing file, has snapshots, or holds data that is not this VM's [leftover](../tasks/migrate.md#copy-local-disks)",
         "an empty image above the same backing file",
       ),
       block("the size of the disk or the room of the pool could not be read", "`virsh domblkinfo`, `virsh pool-list`"),
@@ -132,7 +132,7 @@ export const storageTables = {
     ],
     "disk-copy": [
       block(
-        "the host cannot copy the image of a [stopped VM](#stopped-vms): it lacks a shell, root or `qemu-img`, or the definition names other backing files than the image",
+        "the host cannot copy the image of a [stopped VM](../tasks/manage-storage.md#stopped-vms): it lacks a shell, root or `qemu-img`, or the definition names other backing files than the image",
       ),
     ],
     "disk-room": [
@@ -145,7 +145,7 @@ export const storageTables = {
     ],
     "disk-snapshots": [
       block("the disk has snapshots that libvirt lists. They name the old image"),
-      block("the image contains other snapshots, unless the [whole file](#stopped-vms) is copied"),
+      block("the image contains other snapshots, unless the [whole file](../tasks/manage-storage.md#stopped-vms) is copied"),
       block("a snapshot leaves the disk out, so a revert would attach its old image"),
     ],
     "disk-checkpoints": [

@@ -6,12 +6,12 @@ export const alarmTable = [
   {
     kind: "vm-cut-off",
     severity: "critical",
-    when: "the network did not reach a running VM after its last migration; a [manager's](managers.md#alarms) VM runs on a host that lacks its network or VLAN",
+    when: "the network did not reach a running VM after its last migration; a [manager's](../tasks/proxmox-vsphere.md#alarms) VM runs on a host that lacks its network or VLAN",
   },
   {
     kind: "vm-runs-twice",
     severity: "critical",
-    when: "one VM [runs on several hosts](failover.md#two-copies-or-two-writers) outside a migration",
+    when: "one VM [runs on several hosts](../tasks/recover.md#a-vm-runs-twice) outside a migration",
   },
   {
     kind: "disk-two-writers",
@@ -26,12 +26,12 @@ export const alarmTable = [
   {
     kind: "vm-crashed",
     severity: "critical",
-    when: "the QEMU of a VM [was killed](failover.md#vms-that-stop), or its guest has crashed. A warning for an hour after the crash if the VM runs again",
+    when: "the QEMU of a VM [was killed](../tasks/recover.md#a-vm-has-crashed-or-is-down), or its guest has crashed. A warning for an hour after the crash if the VM runs again",
   },
   {
     kind: "vm-down",
     severity: "critical",
-    when: "a VM has [stopped](failover.md#vms-that-stop) with its host or for an unknown reason, or a broken migration has left it paused",
+    when: "a VM has [stopped](../tasks/recover.md#a-vm-has-crashed-or-is-down) with its host or for an unknown reason, or a broken migration has left it paused",
   },
   {
     kind: "vm-missing",
@@ -41,7 +41,7 @@ export const alarmTable = [
   {
     kind: "vm-not-restarted",
     severity: "critical",
-    when: "[failover](failover.md) holds back or has given up the restart of a VM, or the VM has waited for five minutes",
+    when: "[failover](../tasks/set-up-failover.md) holds back or has given up the restart of a VM, or the VM has waited for five minutes",
   },
   {
     kind: "vm-restarted",
@@ -51,12 +51,12 @@ export const alarmTable = [
   {
     kind: "vm-unprotected",
     severity: "warning",
-    when: "failover is automatic, but a running VM [would not restart](failover.md#before-a-host-fails)",
+    when: "failover is automatic, but a running VM [would not restart](../tasks/set-up-failover.md#check-which-vms-would-restart)",
   },
   {
     kind: "autostart-lost",
     severity: "warning",
-    when: "a host has left the inventory before its VMs got [libvirt's autostart](failover.md#autostart) back",
+    when: "a host has left the inventory before its VMs got [libvirt's autostart](../tasks/cold-start.md#autostart) back",
   },
   {
     kind: "vm-defined-twice",
@@ -66,7 +66,7 @@ export const alarmTable = [
   {
     kind: "store-failed",
     severity: "critical",
-    when: "a controller cannot write its store, or the store's disk has less than 1 MiB free. It starts no migration, and [failover is at risk](failover.md#a-full-disk-on-the-controller)",
+    when: "a controller cannot write its store, or the store's disk has less than 1 MiB free. It starts no migration, and [failover is at risk](../tasks/recover.md#a-full-disk-on-the-controller)",
   },
   {
     kind: "host-silent",
@@ -76,7 +76,7 @@ export const alarmTable = [
   {
     kind: "host-cut-off",
     severity: "critical",
-    when: "the VM network of a host has no link; the VMs usually [leave the host](failover.md#hosts-without-a-vm-network)",
+    when: "the VM network of a host has no link; the VMs usually [leave the host](../tasks/recover.md#hosts-without-a-vm-network)",
   },
   {
     kind: "network-missing",
@@ -94,7 +94,7 @@ export const alarmTable = [
     severity: "warning",
     when: "the last migration of a VM, or the last move of a disk, has failed. Critical while the result is unknown",
   },
-  { kind: "storage-full", severity: "critical", when: "a VM is paused because its [storage](storage.md) has no room" },
+  { kind: "storage-full", severity: "critical", when: "a VM is paused because its [storage](../tasks/manage-storage.md) has no room" },
   { kind: "disk-failed", severity: "critical", when: "a VM is paused because a disk reported an error" },
   {
     kind: "disk-locked",
@@ -104,38 +104,38 @@ export const alarmTable = [
   {
     kind: "storage-silent",
     severity: "critical",
-    when: "the [storage](storage.md#when-storage-stalls) of a running VM does not answer",
+    when: "the [storage](../tasks/manage-storage.md#when-storage-stalls) of a running VM does not answer",
   },
   {
     kind: "storage-filling",
     severity: "warning",
-    when: "a [storage pool](storage.md) is 85 % full (`storage.fullRatio`), or will be full within a week",
+    when: "a [storage pool](../tasks/manage-storage.md) is 85 % full (`storage.fullRatio`), or will be full within a week",
   },
   { kind: "host-not-waking", severity: "warning", when: "a host was turned on and does not return" },
   {
     kind: "power-control",
     severity: "warning",
-    when: "[failover](failover.md) is on, and a [power control](power-control.md) does not answer, reports a running host as off, belongs to another machine, or reports no UUID",
+    when: "[failover](../tasks/set-up-failover.md) is on, and a [power control](power-control.md) does not answer, reports a running host as off, belongs to another machine, or reports no UUID",
   },
   {
     kind: "host-lease",
     severity: "warning",
-    when: "failover is on, and a host cannot renew its [lease](failover.md#hosts-without-a-power-control), or the end of the lease would prove nothing",
+    when: "failover is on, and a host cannot renew its [lease](../tasks/set-up-failover.md#or-prepare-storage-leases), or the end of the lease would prove nothing",
   },
   {
     kind: "failover-reserve",
     severity: "warning",
-    when: "failover is on, but the [memory is too small](failover.md#room-for-a-failover) for it",
+    when: "failover is on, but the [memory is too small](../tasks/set-up-failover.md#room-for-a-failover) for it",
   },
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but its [verdict](failover.md#before-a-host-fails) is `Attention`",
+    when: "failover is automatic, but its [verdict](../tasks/set-up-failover.md#check-which-vms-would-restart) is `Attention`",
   },
   {
     kind: "host-quarantined",
     severity: "warning",
-    when: "a host is in [quarantine](balance.md#hosts-that-may-fail-soon)",
+    when: "a host is in [quarantine](../tasks/maintenance.md#relieve-a-host-that-may-fail-soon)",
   },
   {
     kind: "host-cpu",
@@ -153,7 +153,7 @@ export const alarmTable = [
   {
     kind: "vm-at-risk",
     severity: "warning",
-    when: "VMs of a [manager](managers.md#alarms) would be cut off if anybody migrated them to this host",
+    when: "VMs of a [manager](../tasks/proxmox-vsphere.md#alarms) would be cut off if anybody migrated them to this host",
   },
   {
     kind: "trombone",

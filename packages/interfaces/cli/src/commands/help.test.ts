@@ -29,7 +29,7 @@ describe("trunkline help", () => {
     }).flatMap((path) => /\/([a-z-]+)\.md$/.exec(path)?.[1] ?? []);
     expect(pages).toContain("operations");
     expect(new Set(pages).size).toBe(pages.length);
-    expect(out).toMatch(/^Start:\n {2}try-it [^]*^Tasks:\n {2}migrate /m);
+    expect(out).toMatch(/^Start:\n {2}try-it [^]*^Guides:\n {2}migrate /m);
     const [, listed = ""] = out.split("Pages");
     expect(pages.filter((page) => !new RegExp(`(?:^|,) +${page}(?:,| )`, "m").test(listed))).toEqual([]);
   });
@@ -40,16 +40,25 @@ describe("trunkline help", () => {
     [["tasks/operations.md"], /^Run the service$/m],
     [["migrate"], /^Usage: trunkline migrate /],
     [["host", "add"], /^Usage: trunkline host add /],
-    [["balance"], /^Usage: trunkline balance\|drs [^]*^Load balancing/m],
+    [["balance"], /^Usage: trunkline balance\|drs [^]*^Balance the load/m],
   ])("shows the page or the usage for %j", async (words, text) => {
     const { exitCode, out } = await help(...words);
     expect([exitCode, out]).toEqual([0, expect.stringMatching(text)]);
   });
 
-  it.each([...topicAliases])("shows for the earlier topic %s the page %s", async (alias, topic) => {
+  it.each([...topicAliases()])("shows for the earlier topic %s the page %s", async (alias, topic) => {
     const pageOf = async (word: string) => (JSON.parse((await help(word, "--json")).out) as { page: string }).page;
     expect(await pageOf(alias)).toMatch(/^# /);
     expect(await pageOf(alias)).toBe(await pageOf(topic));
+  });
+
+  it("searches the manual for other words, and on request for the name of a page", async () => {
+    const { exitCode, out } = await help("watchdog");
+    expect([exitCode, out]).toEqual([0, expect.stringMatching(/^set-up-failover: Watchdogs\n/)]);
+    expect(JSON.parse((await help("ceph", "--search", "--json")).out)).toMatchObject({
+      page: null,
+      matches: expect.arrayContaining([expect.objectContaining({ topic: "requirements" })]) as unknown[],
+    });
   });
 
   it("suggests a similar name for an unknown one", async () => {

@@ -5,15 +5,26 @@ import { TrunklineError, commandLine } from "@trunkline/model";
 import { indexRows, pageText } from "../output/page-text.ts";
 import { printJson, printText } from "../output/print.ts";
 import { pageFiles, topicAliases } from "../pages.ts";
+import { searchPages } from "../search-pages.ts";
+import type { PageMatch } from "../search-pages.ts";
 import type { Lines } from "../output/lines.ts";
+
+interface HelpOptions {
+  readonly all?: boolean;
+  readonly search?: boolean;
+}
+
+/** More matches would push the best one off the screen. */
+const shownMatches = 8;
 
 export function addHelpCommand(program: Command): void {
   program
     .command("help")
-    .argument("[topic...]", "command or page")
+    .argument("[topic...]", "command, page, or words to search for")
     .option("--all", "list all commands, not only the main ones")
-    .description("explain a command, or print a page of the manual")
-    .action(async (words: readonly string[], { all }: { readonly all?: boolean }, command: Command) => {
+    .option("--search", "search the manual, even for the name of a command or page")
+    .description("explain a command, or print or search the manual")
+    .action(async (words: readonly string[], { all, search }: HelpOptions, command: Command) => {
       const isJson = command.optsWithGlobals<{ readonly json?: boolean }>().json === true;
       const pages = readPages();
       const { buildProgram, outlinedProgram } = await import("../program.ts");
@@ -30,8 +41,13 @@ export function addHelpCommand(program: Command): void {
       }
       const usage = commandAt(await buildProgram(words), words)?.helpInformation();
       const page = words.length === 1 ? pages.get(topicOf(words[0] ?? "")) : undefined;
-      if (usage === undefined && page === undefined)
-        throw unknownTopic(words, [...namesOf(await outlinedProgram()), ...pages.keys()]);
+      if (search === true || (usage === undefined && page === undefined)) {
+        const matches = searchPages(pages, words.join(" ")).filter(({ topic }) => topic !== "README");
+        if (matches.length === 0) throw unknownTopic(words, [...namesOf(await outlinedProgram()), ...pages.keys()]);
+        if (isJson) printJson({ topic: words.join(" "), usage: null, page: null, matches });
+        else printText(matchesText(matches));
+        return;
+      }
       if (isJson) printJson({ topic: words.join(" "), usage: usage ?? null, page: page ?? null });
       else
         process.stdout.write(
@@ -46,7 +62,7 @@ const readPages = (): ReadonlyMap<string, string> =>
 /** Accepts a topic, an alias, or a path such as `tasks/migrate.md`. */
 function topicOf(word: string): string {
   const name = basename(word, ".md");
-  return topicAliases.get(name) ?? name;
+  return topicAliases().get(name) ?? name;
 }
 
 const columns = (): number => Math.min(process.stdout.columns ?? 100, 120);
@@ -76,9 +92,19 @@ function topicsText(pages: ReadonlyMap<string, string>): Lines {
   return ["Pages of the manual; read one with trunkline help NAME:", ...lines];
 }
 
+function matchesText(matches: readonly PageMatch[]): Lines {
+  const others = matches.slice(shownMatches).map(({ topic }) => topic);
+  return [
+    matches.slice(0, shownMatches).map(({ topic, section, excerpt }) => [`${topic}: ${section}`, `  ${excerpt}`]),
+    others.length === 0 ? [] : `Also in: ${others.join(", ")}`,
+    "",
+    "Read a page with: trunkline help NAME",
+  ];
+}
+
 function unknownTopic(words: readonly string[], known: readonly string[]): TrunklineError {
   const near = nearestTo(words[0] ?? "", known);
-  return new TrunklineError("usage.invalid", `there is no command or page "${words.join(" ")}"`, {
+  return new TrunklineError("usage.invalid", `no command, page or text of the manual matches "${words.join(" ")}"`, {
     hint:
       near === undefined
         ? "List all commands and pages with: trunkline help --all"

@@ -19,6 +19,10 @@ it("each screen has a help page, and all links between pages lead to existing he
   expect(dead).toEqual([]);
 });
 
+it("the address of a merged page shows the page that has its content", () => {
+  expect(handbook.get("failover.html")).toContain("<title>Set up failover");
+});
+
 it("pages contain only drawings that are part of the build", () => {
   const shown = [...handbook.values()].flatMap((html) =>
     [...html.matchAll(/<img src="([^"]*)"/g)].map(([, src]) => src),

@@ -6,7 +6,12 @@ import { Marked } from "marked";
 export function handbookOf(folder: string): ReadonlyMap<string, string> {
   const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));
   const pages = new Set(paths);
-  return new Map(paths.map((path) => [fileOf(path), pageOf(readFileSync(join(folder, path), "utf8"), path, pages)]));
+  const aliases = JSON.parse(readFileSync(join(folder, "aliases.json"), "utf8")) as Record<string, string>;
+  return new Map(paths.flatMap((path) => {
+    const html = pageOf(readFileSync(join(folder, path), "utf8"), path, pages);
+    const otherNames = Object.keys(aliases).filter((alias) => aliases[alias] === basename(path, ".md"));
+    return [path, ...otherNames].map((name) => [fileOf(name), html] as const);
+  }));
 }
 
 /** All HTML pages are in one folder, so that an address stays valid when a page moves to another part of the manual. */
@@ -32,7 +37,8 @@ export function pageOf(markdown: string, page: string, pages: ReadonlySet<string
         const linked = join(dirname(page), path);
         return pages.has(linked) ? `<a href="${escaped(fileOf(linked) + target)}">${words}</a>` : words;
       },
-      image: ({ href, text }) => `<img src="${escaped(join(dirname(page), href))}" alt="${escaped(text)}">`,
+      // The build has no screenshots, because their reader has the real pages.
+      image: ({ href, text }) => href.endsWith(".png") ? "" : `<img src="${escaped(join(dirname(page), href))}" alt="${escaped(text)}">`,
       html: ({ text }) => escaped(text),
     },
   });

@@ -37,10 +37,10 @@ export function addDiskMoveCommand(disk: Command): void {
     .option("--format <qcow2|raw>", "format of the new image (default: as before, but raw on block devices and Ceph)")
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
     .option("--deadline <seconds>", "cancel the move if the copy takes longer, such as 600 or 10m")
-    .option("--no-pause", "do not pause the guest for the switch (trunkline help disks)")
+    .option("--no-pause", "do not pause the guest for the switch (trunkline help manage-storage)")
     .option(
       "--accept <check>",
-      "move although this check blocks, if it can be accepted; repeatable (trunkline help disks)",
+      "move although this check blocks, if it can be accepted; repeatable (trunkline help checks-storage)",
       (rule: string, others?: readonly string[]) => [...(others ?? []), rule],
     )
     .option("--priority <n>", "priority in the queue, -100 to 100; higher values start first", "0")
