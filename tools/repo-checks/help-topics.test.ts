@@ -8,7 +8,10 @@ import { isInPackageSource } from "./packages.ts";
 import { isTest, isTypeScript, readFiles, type SourceFile } from "./repository.ts";
 import { scan } from "./tokens.ts";
 
-const topics = new Set([...readFiles((path) => /^docs\/.*\.md$/.test(path)).map(({ path }) => basename(path, ".md")), ...readFiles((path) => path === "docs/aliases.json").flatMap(({ text }) => Object.keys(JSON.parse(text) as object))]);
+const topics = new Set([
+  ...readFiles((path) => /^docs\/.*\.md$/.test(path)).map(({ path }) => basename(path, ".md")),
+  ...readFiles((path) => path === "docs/aliases.json").flatMap(({ text }) => Object.keys(JSON.parse(text) as object)),
+]);
 
 function wrongPagesOf({ path, text }: SourceFile): readonly string[] {
   return scan(text)

@@ -27,7 +27,10 @@ test("the examples in docs/reference/findings.md are messages of the golden file
 });
 
 test("docs/contributors/decisions.md names every threshold and every distance limit", () => {
-  const decisions = readFileSync(fileURLToPath(new URL("../../../../../docs/contributors/decisions.md", import.meta.url)), "utf8");
+  const decisions = readFileSync(
+    fileURLToPath(new URL("../../../../../docs/contributors/decisions.md", import.meta.url)),
+    "utf8",
+  );
   const names = [...Object.keys(defaultPolicy), "moveRateBps", "budgetBps", ...Object.keys(distanceLimits)];
   expect(names.filter((name) => !decisions.includes(`\`${name}\``))).toEqual([]);
 });

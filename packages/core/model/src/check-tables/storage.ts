@@ -145,7 +145,9 @@ export const storageTables = {
     ],
     "disk-snapshots": [
       block("the disk has snapshots that libvirt lists. They name the old image"),
-      block("the image contains other snapshots, unless the [whole file](../tasks/manage-storage.md#stopped-vms) is copied"),
+      block(
+        "the image contains other snapshots, unless the [whole file](../tasks/manage-storage.md#stopped-vms) is copied",
+      ),
       block("a snapshot leaves the disk out, so a revert would attach its old image"),
     ],
     "disk-checkpoints": [

@@ -12,7 +12,10 @@ export const verificationTables = {
     ],
     "split-brain": [block("both hosts have run the VM", "check the VM's file systems")],
     reached: [
-      warn("the VM [cannot be reached](../tasks/migrate.md#is-it-reached) on the target", "the command that migrates it back"),
+      warn(
+        "the VM [cannot be reached](../tasks/migrate.md#is-it-reached) on the target",
+        "the command that migrates it back",
+      ),
     ],
     "session-answered": [
       warn(

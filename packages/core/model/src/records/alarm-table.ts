@@ -94,7 +94,11 @@ export const alarmTable = [
     severity: "warning",
     when: "the last migration of a VM, or the last move of a disk, has failed. Critical while the result is unknown",
   },
-  { kind: "storage-full", severity: "critical", when: "a VM is paused because its [storage](../tasks/manage-storage.md) has no room" },
+  {
+    kind: "storage-full",
+    severity: "critical",
+    when: "a VM is paused because its [storage](../tasks/manage-storage.md) has no room",
+  },
   { kind: "disk-failed", severity: "critical", when: "a VM is paused because a disk reported an error" },
   {
     kind: "disk-locked",

@@ -7,11 +7,13 @@ export function handbookOf(folder: string): ReadonlyMap<string, string> {
   const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));
   const pages = new Set(paths);
   const aliases = JSON.parse(readFileSync(join(folder, "aliases.json"), "utf8")) as Record<string, string>;
-  return new Map(paths.flatMap((path) => {
-    const html = pageOf(readFileSync(join(folder, path), "utf8"), path, pages);
-    const otherNames = Object.keys(aliases).filter((alias) => aliases[alias] === basename(path, ".md"));
-    return [path, ...otherNames].map((name) => [fileOf(name), html] as const);
-  }));
+  return new Map(
+    paths.flatMap((path) => {
+      const html = pageOf(readFileSync(join(folder, path), "utf8"), path, pages);
+      const otherNames = Object.keys(aliases).filter((alias) => aliases[alias] === basename(path, ".md"));
+      return [path, ...otherNames].map((name) => [fileOf(name), html] as const);
+    }),
+  );
 }
 
 /** All HTML pages are in one folder, so that an address stays valid when a page moves to another part of the manual. */
@@ -38,7 +40,8 @@ export function pageOf(markdown: string, page: string, pages: ReadonlySet<string
         return pages.has(linked) ? `<a href="${escaped(fileOf(linked) + target)}">${words}</a>` : words;
       },
       // The build has no screenshots, because their reader has the real pages.
-      image: ({ href, text }) => href.endsWith(".png") ? "" : `<img src="${escaped(join(dirname(page), href))}" alt="${escaped(text)}">`,
+      image: ({ href, text }) =>
+        href.endsWith(".png") ? "" : `<img src="${escaped(join(dirname(page), href))}" alt="${escaped(text)}">`,
       html: ({ text }) => escaped(text),
     },
   });
