@@ -62,6 +62,7 @@ export const limits = {
    * `highRatio` and the reserve for rises, so they need no third reserve.
    */
   excessDemandShare: 0.1,
+  /** A host stays on if it would be needed again within this time. */
   shortestSleepMs: 1_800_000,
   /** Time for which the risk of a standby is judged. Later errors of the forecast do no harm, because the host is woken in time. */
   sleepRiskMs: 3_600_000,
@@ -100,6 +101,7 @@ export const limits = {
    * act.
    */
   startsPerHost: 2,
+  /** Hosts on which a restart may fail before it is given up. */
   startHosts: 2,
   /** Attempts to start a crashed VM on its own host. */
   startsAfterCrash: 3,

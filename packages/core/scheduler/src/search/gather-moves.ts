@@ -5,6 +5,7 @@
 import type { Affinities, ScoreTable } from "./score-table.ts";
 
 const limits = {
+  /** Largest group of communicating VMs that moves to one switch together. */
   circleVms: 16,
   /** Number of hosts at a switch that are tried for a VM, in addition to the hosts of its peers. */
   hostsTried: 48,

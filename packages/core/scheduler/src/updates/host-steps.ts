@@ -107,6 +107,7 @@ const limits = {
   /** Timeout for preparing an update. Another package manager may hold its lock for minutes. */
   prepareMs: 600_000,
   reorderMs: 120_000,
+  /** Time for which an updated host must pass its checks before VMs return. */
   settleMs: 60_000,
   cutMs: 120_000,
   guestShutdownMs: 300_000,

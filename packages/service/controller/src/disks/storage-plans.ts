@@ -28,6 +28,7 @@ const limits = {
   previews: 40,
   previewsAtOnce: 4,
   recentMoves: 1_000,
+  /** A pool is relieved if it would be full within this number of days. */
   fullDays: 7,
 } as const;
 
