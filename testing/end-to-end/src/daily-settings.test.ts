@@ -32,8 +32,8 @@ it("a network fault appears on the VM that it cuts off and on its host, but not 
   expect(await output("host show barbara")).toMatch(/^critical alarm: /m);
   const healthy = await output("vm show vpn");
   expect(healthy).not.toContain("critical alarm");
-  expect(healthy).toMatch(/^Gateway detour: Attention: .*trombone/m);
-  expect(await output("vm show web-01")).toMatch(/^Gateway detour: OK/m);
+  expect(healthy).toMatch(/^Trombone: Warning: .*trombone/m);
+  expect(await output("vm show web-01")).toMatch(/^Trombone: OK/m);
 });
 
 it("a new webhook gets alarms at once, its failure is an alarm, and its path stays secret", async () => {
@@ -84,7 +84,7 @@ it("a restart plan sums up the warnings about network paths", async () => {
 
 it("the checklist does not call standby ready before a host has woken", async () => {
   await output("setting set power.automation automatic");
-  expect(await output("automation checklist")).toMatch(/^Automatic standby: Attention.*wake-up test/m);
+  expect(await output("automation checklist")).toMatch(/^Automatic standby: Warning.*wake-up test/m);
   await output("setting reset power.automation");
 });
 

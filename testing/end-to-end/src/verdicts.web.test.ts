@@ -3,7 +3,7 @@
  * seeded order. In each state, pages, commands and alarms must agree, and nothing unchecked may be green.
  */
 import { stripVTControlCharacters } from "node:util";
-import { hostName, verdictLabels, verdictSubjects } from "@trunkline/model";
+import { hostName, verdictLabel, verdictSubjects } from "@trunkline/model";
 import type { ClusterVerdict } from "@trunkline/model";
 import { SeededRandom, oneSwitch } from "@trunkline/simulator";
 import type { ClusterSpec } from "@trunkline/simulator";
@@ -82,9 +82,10 @@ const capitalized = (text: string): string => text.replace(/^(?!h\d)./, (letter)
 
 async function expectOnPage(page: Page, address: string, verdicts: readonly ClusterVerdict[]): Promise<void> {
   await visit(page, address);
-  for (const { subject, state, summary } of verdicts) {
+  for (const verdict of verdicts) {
+    const { subject, state, summary } = verdict;
     const shown = page.locator(`.tl-verdict[data-subject="${subject}"]`);
-    await expect.poll(async () => await shown.textContent()).toBe(`${verdictLabels[state]} ${capitalized(summary)}`);
+    await expect.poll(async () => await shown.textContent()).toBe(`${verdictLabel(verdict)} ${capitalized(summary)}`);
     expect([subject, await shown.locator('[data-status="success"]').count()]).toEqual([
       subject,
       Number(state === "good"),
@@ -112,9 +113,9 @@ async function checkState(service: VirtualService, page: Page, active: ReadonlyS
   expect(good.filter((subject) => !mayBeGood[subject])).toEqual([]);
 
   const outputs = { "failover-protection": failover, "failover-capacity": failover, network, updates };
-  for (const { subject, state, summary } of verdicts)
+  for (const { subject, ...verdict } of verdicts)
     for (const output of [outputs[subject], alarmList])
-      expect(output).toContain(`${verdictSubjects[subject]}: ${verdictLabels[state]}: ${summary}`);
+      expect(output).toContain(`${verdictSubjects[subject]}: ${verdictLabel(verdict)}: ${verdict.summary}`);
 
   const ids = items.map(({ id }) => id);
   expect({

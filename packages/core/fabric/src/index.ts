@@ -111,3 +111,5 @@ export type { TrombonePath } from "./findings/traffic/traffic-peers.ts";
 export { measuredTromboneOf, peersOf, trombonePaths } from "./findings/traffic/traffic-peers.ts";
 export * from "./network-settings.ts";
 export * from "./findings/equal-settings.ts";
+export * from "./load/link-figures.ts";
+export * from "./findings/traffic/traffic-problems.ts";

@@ -38,7 +38,7 @@ export const errorTable = {
   "fabric.unknown": {
     meaning:
       "The name, address or VLAN matches nothing in the fabric, several endpoints, or a switch that Trunkline cannot change.",
-    hint: "List them with: trunkline fabric show",
+    hint: "List them with: trunkline network show",
   },
   "plan.changed": {
     meaning: "A migration that the dry run has shown is no longer possible.",
@@ -46,7 +46,7 @@ export const errorTable = {
   },
   "fabric.changed": {
     meaning: "The port was changed by somebody else, or the requested VLANs are unknown, so the fix was not applied.",
-    hint: "Check the fabric again with: trunkline fabric check",
+    hint: "Check the fabric again with: trunkline network check",
   },
   "fabric.not-applied": {
     meaning: "A change of a switch port did not take effect, or could not be rolled back.",
@@ -136,11 +136,11 @@ export const errorTable = {
   },
   "switch.unknown": {
     meaning: "There is no switch with that name.",
-    hint: "List the switches with: trunkline switch list",
+    hint: "List the switches with: trunkline network switch list",
   },
   "switch.exists": {
     meaning: "A switch with that name already exists.",
-    hint: "List the switches with: trunkline switch list",
+    hint: "List the switches with: trunkline network switch list",
   },
   "switch.faulty": {
     meaning: "The SNMP answers of the device are not valid, so its data was discarded.",

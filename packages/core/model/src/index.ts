@@ -77,3 +77,4 @@ export * from "./text/network-facts.ts";
 export * from "./text/recommendation-text.ts";
 export * from "./text/status-text.ts";
 export * from "./setup-steps.ts";
+export * from "./incidents.ts";

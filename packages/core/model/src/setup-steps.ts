@@ -73,12 +73,12 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
         countText(switches, "switch", "switches"),
         "a read-only login shows the paths, and the port that lacks a VLAN",
       ),
-      ...way("Add switch", "/switches?add=yes", "trunkline switch add --help"),
+      ...way("Add switch", "/switches?add=yes", "trunkline network switch add --help"),
     },
     {
       title: "Notifications",
       ...chosen(channels.length > 0, channels.join(", "), "nobody is told of alarms"),
-      ...way("Add a receiver", "/settings", "trunkline alarm webhook URL"),
+      ...way("Add a receiver", "/settings?show=alarms", "trunkline alarm webhook URL"),
     },
     automatic(facts, "Automatic balancing", "balance", "/recommendations"),
     ...(hosts.length < 2 ? [] : [...failoverSteps(facts), ...standbySteps(facts)]),
@@ -86,9 +86,9 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
 }
 
 function checked(facts: SetupFacts, subject: ClusterVerdict["subject"], page: string, command: string): AutomationStep {
-  const { state, summary, isOff } =
+  const { state, summary, isOff, isCritical, warning } =
     facts.verdicts.find((one) => one.subject === subject) ?? notChecked("no result yet");
-  return { title: verdictSubjects[subject], state, summary, isOff, ...way("Open", page, command) };
+  return { title: verdictSubjects[subject], state, summary, isOff, isCritical, warning, ...way("Open", page, command) };
 }
 
 function automatic({ modes }: SetupFacts, title: string, group: keyof typeof modes, page: string): AutomationStep {
@@ -117,7 +117,7 @@ function failoverSteps(facts: SetupFacts): readonly AutomationStep[] {
       ...way(
         `Add power control to ${host}`,
         `/hosts/${encodeURIComponent(host)}?power=add`,
-        commandLine`trunkline power-control add ${host} --redfish URL --user USER`,
+        commandLine`trunkline host power add ${host} --redfish URL --user USER`,
       ),
       alternative: way(
         "Use storage leases",

@@ -8,12 +8,23 @@ export const notChecked = (summary: string): StatusVerdict => ({ state: "not-che
 
 export const verdictLabels: Readonly<Record<StatusVerdict["state"], string>> = {
   good: "OK",
-  bad: "Attention",
+  bad: "Warning",
   "not-checked": "Not checked",
 };
 
-export const verdictLabel = ({ state, isOff }: StatusVerdict): string =>
-  isOff === true ? "Off" : verdictLabels[state];
+/** The state that people see: a warning never looks green. */
+export const shownState = ({ state, warning }: StatusVerdict): StatusVerdict["state"] =>
+  warning === undefined ? state : "bad";
+
+export function verdictLabel(verdict: StatusVerdict): string {
+  if (verdict.isOff === true) return "Off";
+  return verdict.isCritical === true ? "Critical" : verdictLabels[shownState(verdict)];
+}
+
+export function verdictSummary({ state, summary, warning }: StatusVerdict): string {
+  if (warning === undefined) return summary;
+  return state === "good" ? warning : `${summary}; ${warning}`;
+}
 
 export const needsAttention = ({ state, isOff }: StatusVerdict): boolean => state === "bad" && isOff !== true;
 

@@ -13,7 +13,7 @@ import { tromboneSection } from "./trombone-section.ts";
 import { verdictOf } from "./verdict.ts";
 
 /** The start of every report. The command replaces an existing file without --force only if it starts like this. */
-export const pageStart = markup`<!doctype html>\n<!-- trunkline fabric report -->\n`;
+export const pageStart = markup`<!doctype html>\n<!-- trunkline network report -->\n`;
 
 export function reportPage(report: FabricReport, createdAt: Date): string {
   const created = `${createdAt.toISOString().slice(0, 16).replace("T", " ")} UTC`;
@@ -31,7 +31,7 @@ export function reportPage(report: FabricReport, createdAt: Date): string {
     uncheckedSection(report),
     filesSection(report),
   ]}</main>
-<footer>Created by <code>trunkline fabric report</code> from saved files. No device was contacted, so the running network may differ.</footer>
+<footer>Created by <code>trunkline network report</code> from saved files. No device was contacted, so the running network may differ.</footer>
 </body></html>\n`.toString();
 }
 

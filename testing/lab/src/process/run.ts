@@ -76,7 +76,7 @@ export async function runUnchecked(command: readonly string[], options: RunOptio
   } catch (error) {
     if (error instanceof LabError) throw error;
     throw new LabError("lab.tool-missing", `\`${file}\` cannot be run: ${(error as Error).message}`, {
-      hint: "`trunkline doctor` lists missing programs and their packages.",
+      hint: "`trunkline doctor --verbose` lists missing programs and their packages.",
       cause: error,
     });
   } finally {

@@ -136,7 +136,7 @@ function unknownAt(host: string, exit: NicExit): UplinkVerdict["unknown"][number
   if (link === undefined) {
     const advice =
       port.knowledge === "observed"
-        ? `add the switch with trunkline switch add, and run lldpd on ${host}`
+        ? `add the switch with trunkline network switch add, and run lldpd on ${host}`
         : `add the link of ${own} to the fabric document`;
     return { subject: own, why: `the switch port behind ${own} is unknown`, advice };
   }

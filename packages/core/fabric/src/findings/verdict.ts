@@ -21,12 +21,19 @@ export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): Stat
   const findings = checkFabric(index);
   const critical = findings.filter(isCriticalFinding).length;
   const gap = gapOf(index, findings, gaps);
-  if (critical > 0) return badVerdict(`${countText(critical, "critical problem")}${gap === null ? "" : `; ${gap}`}`);
+  if (critical > 0)
+    return {
+      ...badVerdict(`${countText(critical, "critical problem")}${gap === null ? "" : `; ${gap}`}`),
+      isCritical: true,
+    };
   const [first, ...more] = missingNetworks(gaps.matrix);
   if (first !== undefined)
-    return badVerdict(
-      `${first.label} does not reach ${first.host}${more.length === 0 ? "" : `; ${countText(more.length, "more gap")}`}`,
-    );
+    return {
+      ...badVerdict(
+        `${first.label} does not reach ${first.host}${more.length === 0 ? "" : `; ${countText(more.length, "more gap")}`}`,
+      ),
+      ...([first, ...more].some(({ cutOff = [] }) => cutOff.length > 0) && { isCritical: true }),
+    };
   if (gap !== null) return notChecked(gap);
   const warnings = findings.filter(({ severity }) => severity === "warn").length;
   return goodVerdict(warnings === 0 ? "no problems found" : `no critical problems, ${countText(warnings, "warning")}`);

@@ -61,7 +61,7 @@ export function unreadUplinks({ links }: Fabric, cards: readonly HostCard[]): re
 function withUplinks(fabric: Fabric, cards: readonly HostCard[]): Fabric {
   const links = unreadUplinks(fabric, cards);
   if (links.length === 0) return fabric;
-  const why = "the switch is not read; add it with trunkline switch add";
+  const why = "the switch is not read; add it with trunkline network switch add";
   const ports = links.map(({ b }): Port => ({ name: b.port, vlans: { kind: "unknown", why } }));
   const switches: Device = { name: unreadSwitches, kind: "switch", ports, unread: why };
   return { ...fabric, devices: [...fabric.devices, switches], links: [...fabric.links, ...links] };

@@ -13,7 +13,7 @@ type NicState = ReturnType<typeof nicState>;
 
 export type CellState = Pick<MatrixCell, "state" | "message" | "fix" | "testedAt">;
 
-export const notTested: CellState = { state: "unknown", message: "not tested yet", fix: "trunkline fabric check" };
+export const notTested: CellState = { state: "unknown", message: "not tested yet", fix: "trunkline network check" };
 
 export interface CellQuestion {
   readonly fabric: Fabric;

@@ -94,7 +94,7 @@ const documentUnread = (why: string): CheckResult => ({
   severity: "unknown",
   subject: "fabric document",
   message: `gateways, capacities and flows are unknown: ${why}`,
-  fix: "correct the document; trunkline fabric check --file FILE names every line",
+  fix: "correct the document; trunkline network check --file FILE names every line",
 });
 
 /** Only certain findings can block a move. */

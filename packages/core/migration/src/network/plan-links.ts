@@ -34,3 +34,12 @@ export function planLinks(fabric: Fabric, moves: readonly LoadingMove[]): readon
   const ratioOf = ({ peakBps, capacityBps }: PlannedLink): number => peakBps / (capacityBps ?? Infinity);
   return links.toSorted((one, other) => ratioOf(other) - ratioOf(one) || other.peakBps - one.peakBps);
 }
+
+/** Lasting change of the traffic between the sites, on the links whose load is known. */
+export function addedBetweenSitesBps(fabric: Fabric, links: readonly PlannedLink[]): number {
+  const index = indexFabric(fabric);
+  const changes = links
+    .filter(({ link, from }) => index.linkFrom(link, from)?.isBetweenSites === true)
+    .map(({ beforeBps, afterBps }) => (beforeBps === null || afterBps === null ? 0 : afterBps - beforeBps));
+  return Math.round(changes.reduce((sum, bps) => sum + bps, 0));
+}

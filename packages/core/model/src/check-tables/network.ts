@@ -82,7 +82,7 @@ export const networkTables = {
       warn("the VM moves into the main part of its VLAN, and loses only peers that are cut off", "the same"),
       warn(
         "the ports contradict the packets of `vlan-heard`, so a description may be wrong",
-        "`trunkline fabric diff`",
+        "`trunkline network diff`",
       ),
       unknown(
         "a port could not be read or its VLANs are assumed, a link or the target's switch is not described, or no other member is known",
@@ -122,7 +122,7 @@ export const networkTables = {
       unknown("a host could not listen, or no frame was sent while it listened", "check the switch port"),
       unknown(
         "the packets prove only one direction, one of several uplinks, or one VLAN of a NIC with a trunk",
-        "check the switch ports, or `trunkline switch add`",
+        "check the switch ports, or `trunkline network switch add`",
       ),
     ],
   },
@@ -212,7 +212,7 @@ export const networkTables = {
   },
   "fabric-document": {
     "fabric-document": [
-      unknown("the document cannot be read", "`trunkline fabric check --file FILE` gives the reason"),
+      unknown("the document cannot be read", "`trunkline network check --file FILE` gives the reason"),
     ],
   },
   "evpn-moves": {

@@ -46,7 +46,7 @@ export const alarmTable = [
   {
     kind: "vm-restarted",
     severity: "warning",
-    when: "failover has restarted VMs of a failed host elsewhere, and the host has not returned. One alarm lists all its VMs",
+    when: "failover has restarted a VM on another host, and its failed host has not returned. `status` and the Overview show the restarts of one host as one incident",
   },
   {
     kind: "vm-unprotected",
@@ -134,7 +134,7 @@ export const alarmTable = [
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but its [verdict](../tasks/set-up-failover.md#check-which-vms-would-restart) is `Attention`",
+    when: "failover is automatic, but its [verdict](../tasks/set-up-failover.md#check-which-vms-would-restart) is `Warning`",
   },
   {
     kind: "host-quarantined",

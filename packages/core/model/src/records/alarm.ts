@@ -16,6 +16,7 @@ export const alarmSchema = record("Alarm", {
   why: z.string(),
   since: timestamp.nullable().describe("Start of the condition. null: unknown."),
   host: hostNameText.optional(),
+  failedHost: hostNameText.optional().describe("Only for `vm-restarted`: the host whose failure caused the restart."),
   vm: vmIdText.optional(),
   vms: z.array(z.string()).optional().describe("Names of the VMs that the alarm concerns. Absent: none."),
   devices: z.array(z.string()).optional().describe("Hosts and switches of a network fault. Absent: none."),
@@ -23,7 +24,7 @@ export const alarmSchema = record("Alarm", {
   hasFix: z
     .boolean()
     .optional()
-    .describe("True if Trunkline can fix the network fault: `trunkline fabric fix` shows and applies the changes."),
+    .describe("True if Trunkline can fix the network fault: `trunkline network fix` shows and applies the changes."),
   acknowledged: acknowledgement.optional().describe("Acknowledged alarms are listed, but no longer sent."),
 });
 export interface Alarm extends RecordOf<typeof alarmSchema> {}

@@ -69,6 +69,7 @@ export const batchSchema = record("Batch", {
     .nullable()
     .describe("Why no further migrations start. null: the batch continues."),
   predictedMs: z.number(),
+  facts: planFields.facts,
   steps: z.array(batchStep),
 });
 export interface Batch extends RecordOf<typeof batchSchema> {}

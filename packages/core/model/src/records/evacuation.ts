@@ -130,7 +130,20 @@ export const plannedMoveSchema = z.object({
 });
 export interface PlannedMove extends RecordOf<typeof plannedMoveSchema> {}
 
+const networkAnswer = record("NetworkAnswer", {
+  title: z.enum(["VLAN", "Uplink", "Gateway"]),
+  severity: checkSchema.shape.severity,
+  figure: z.string().describe("The answer in a few words."),
+  detail: z.string(),
+  step: z.string().optional().describe("The step that would make an unknown answer known."),
+});
+export interface NetworkAnswer extends RecordOf<typeof networkAnswer> {}
+
 export const planFields = {
+  facts: z
+    .array(networkAnswer)
+    .optional()
+    .describe("VLAN, uplink and gateway of all migrations, as planned. Absent: not calculated."),
   links: z
     .array(plannedLinkSchema)
     .optional()

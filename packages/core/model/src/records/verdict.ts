@@ -6,6 +6,8 @@ const fields = {
   state: z.enum(["good", "bad", "not-checked"]).describe("`not-checked`: data is missing, so a problem may exist."),
   summary: z.string().describe("The result in one sentence."),
   isOff: z.boolean().optional().describe("The state is `bad` only because an optional feature is not turned on."),
+  isCritical: z.boolean().optional().describe("The state is `bad` because a VM is out of service, or may be."),
+  warning: z.string().optional().describe("A trombone or a busy link. It does not change `state`."),
 };
 
 export const verdictSchema = record("Verdict", fields, "A result that pages, commands and alarms share.");

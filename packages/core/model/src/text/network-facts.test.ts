@@ -4,7 +4,7 @@ import { hostName } from "../ids.ts";
 import type { CheckResult, Severity } from "../records/check.ts";
 import type { NetworkReport } from "../records/move-report.ts";
 import type { Prediction } from "../records/prediction.ts";
-import { networkFacts } from "./network-facts.ts";
+import { networkFacts, planFacts } from "./network-facts.ts";
 
 const check = (rule: CheckRule, severity: Severity, message: string): CheckResult => ({
   rule,
@@ -71,4 +71,34 @@ it("the warnings of one distant gateway are one answer", () => {
     figure: "+560 Mbit/s between the sites",
     covers,
   });
+});
+
+it("a plan has the worst answer of its VMs, and the load of all migrations together", () => {
+  const move = (name: string, checks: readonly CheckResult[], place: "same-site" | "other-site" = "same-site") => ({
+    name,
+    checks,
+    target: hostName("h2"),
+    predicted: { bytes: 1e9, totalMs: 6_000, converges: true } as Prediction,
+    network: { links: [], flows: [], networks: two.slice(0, 1), gateways: [{ ...gateway, place }] },
+  });
+  const linesWith = (second: ReturnType<typeof move>) =>
+    planFacts({
+      moves: [move("a", [heard]), second],
+      blocked: [],
+      links: [load],
+      network: [],
+      predictedMs: 12_000,
+      addedBps: 0,
+    }).map(({ severity, figure, detail }) => `${severity} ${figure}: ${detail}`);
+  const uplink = "pass up to 90 % during 12 s: h1 to sw1 (1 Gbit/s), with 200 Mbit/s of other traffic";
+  expect(linesWith(move("b", [heard]))).toEqual([
+    "pass VLAN 10 arrives: tested with packets",
+    uplink,
+    "pass no trombone: 10.0.0.1 on r1, in the target's site",
+  ]);
+  expect(linesWith(move("b", [], "other-site"))).toEqual([
+    "unknown unknown: not every network of the VM was tested on h2 (b)",
+    uplink,
+    "warn trombone: 10.0.0.1 on r1 stays in the other site (b)",
+  ]);
 });

@@ -2,19 +2,14 @@
 import { propertiesOf } from "../check-tables/rules.ts";
 import { unreadSwitches } from "../network.ts";
 import type { CheckResult, Severity } from "../records/check.ts";
+import type { BatchPlan } from "../records/batch.ts";
+import type { NetworkAnswer } from "../records/evacuation.ts";
 import type { GatewayUse, MoveReport } from "../records/move-report.ts";
 import { durationText } from "./duration-text.ts";
 import { listText } from "./list-text.ts";
 import { rateText, ratioText } from "./rate-text.ts";
 
-export interface NetworkFact {
-  readonly title: "VLAN" | "Uplink" | "Gateway";
-  readonly severity: Severity;
-  /** The answer in a few words. */
-  readonly figure: string;
-  readonly detail: string;
-  /** The step that would make an unknown answer known. */
-  readonly step?: string;
+export interface NetworkFact extends NetworkAnswer {
   /** The checks that this answer sums up, so that they need no warning of their own. */
   readonly covers: readonly CheckResult[];
 }
@@ -33,8 +28,68 @@ export function networkFacts(report: Judged): readonly [vlan: NetworkFact, uplin
   ];
 }
 
+export interface JudgedPlan extends Pick<BatchPlan, "blocked" | "links" | "network" | "predictedMs"> {
+  readonly moves: readonly (Judged & { readonly name: string })[];
+  /** Lasting change of the traffic between the sites after all migrations. */
+  readonly addedBps: number;
+}
+
+/** The worst answer among the VMs of a plan. Loads and trombones are those of all migrations together. */
+export function planFacts({
+  moves,
+  blocked,
+  links,
+  network,
+  predictedMs,
+  addedBps,
+}: JudgedPlan): readonly NetworkAnswer[] {
+  const slowest =
+    moves.find(({ predicted }) => predicted?.converges === false && predicted.bytes > 0) ??
+    moves.find(({ predicted }) => predicted?.bytes !== 0) ??
+    moves[0];
+  if (slowest === undefined) return [];
+  const refused = blocked
+    .flatMap(({ name, candidates }) =>
+      candidates.map(({ host, checks }) => ({ name, ...vlanOf({ target: host, checks, predicted: null }) })),
+    )
+    .filter(({ severity }) => severity === "block");
+  const vlans = moves.map((move) => ({ name: move.name, ...vlanOf(move) }));
+  const names = [...new Set(moves.flatMap((move) => move.network?.networks?.map(({ name }) => name) ?? []))];
+  const { severity, figure, detail, step } = uplinkOf({
+    target: slowest.target,
+    checks: [...network, ...moves.flatMap(({ checks }) => checks)],
+    predicted: slowest.predicted && { ...slowest.predicted, totalMs: predictedMs },
+    network: { links: [], flows: [], loads: links },
+  });
+  const detours = answers("detour", network);
+  const gateways = moves.map((move) => {
+    const answer = gatewayOf({ ...move, checks: [...answers("gateway", move.checks), ...detours] }, addedBps);
+    // A warning about the whole plan names its VMs itself.
+    return { ...answer, name: detours.some(({ message }) => message === answer.detail) ? undefined : move.name };
+  });
+  return [
+    { title: "VLAN", ...summedUp([...refused, ...vlans], names.length === 0 ? undefined : arrivalText(names)) },
+    { title: "Uplink", severity, figure: figure.replace(/^(.+) for /, "up to $1 during "), detail, step },
+    { title: "Gateway", ...summedUp(gateways) },
+  ];
+}
+
+function summedUp(all: readonly (Answer & { readonly name: string | undefined })[], passed?: string): Answer {
+  const worst = worstOf(all);
+  if (worst === undefined) {
+    const texts = (field: "figure" | "detail"): string => listText([...new Set(all.map((one) => one[field]))]);
+    return { severity: "pass", figure: passed ?? texts("figure"), detail: texts("detail") };
+  }
+  const { severity, figure, detail, step } = worst;
+  const vms = new Set(all.flatMap((one) => (one.detail === detail ? (one.name ?? []) : [])));
+  return { severity, figure, detail: vms.size === 0 ? detail : `${detail} (${listText([...vms])})`, step };
+}
+
+const arrivalText = (networks: readonly string[]): string =>
+  `${listText(networks) || "network"} ${networks.length > 1 ? "arrive" : "arrives"}`;
+
 const steps = {
-  switches: "trunkline switch add",
+  switches: "trunkline network switch add",
   traffic: "trunkline setting set network.measureTraffic true",
   sites: "trunkline network site SITE SWITCH",
   capacity: "trunkline network capacity DEVICE/PORT RATE",
@@ -43,7 +98,7 @@ const steps = {
 
 const unknown = (detail: string, step: string): Answer => ({ severity: "unknown", figure: "unknown", detail, step });
 
-const worstOf = (checks: readonly CheckResult[]): CheckResult | undefined =>
+const worstOf = <Rated extends { readonly severity: Severity }>(checks: readonly Rated[]): Rated | undefined =>
   (["block", "warn", "unknown"] as const).flatMap((wanted) => checks.filter(({ severity }) => severity === wanted))[0];
 
 /** A message names the fault before its colon, and the consequence after it. */
@@ -83,7 +138,7 @@ function vlanOf({ target, checks, network, reached }: Judged): Answer {
   const isTested = byPackets.length > 0 && networks !== undefined && namedIn(byPackets).length === proven.length;
   return {
     severity: "pass",
-    figure: `${listText(proven) || "network"} ${proven.length > 1 ? "arrive" : "arrives"}`,
+    figure: arrivalText(proven),
     detail:
       proofs.find(({ restsOn }) => restsOn !== undefined)?.restsOn ??
       (isTested ? "tested with packets" : "according to the configuration"),
@@ -116,15 +171,14 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   };
 }
 
-function gatewayOf({ checks, network }: Judged): Answer {
-  const { networks, gateways = [], effect } = network ?? {};
+function gatewayOf({ checks, network }: Judged, change = betweenSitesBps(network)): Answer {
+  const { networks, gateways = [] } = network ?? {};
   const fault = worstOf(answers("gateway", checks));
   if (fault?.severity === "block") return { severity: "block", figure: "blocked", detail: faultOf(fault) };
   if (fault?.severity === "warn") return { severity: "warn", figure: "at risk", detail: faultOf(fault) };
   if (networks?.length === 0) return { severity: "pass", figure: "not needed", detail: "the VM has no connected NIC" };
   const covers = answers("detour", checks).filter(({ severity }) => severity === "warn");
   const remote = gateways.filter(({ place }) => place === "other-site");
-  const change = effect?.isBetweenSites === true ? effect.predictedBps : 0;
   const figure = `${change < 0 ? "−" : "+"}${rateText(Math.abs(change))} between the sites`;
   const [first] = covers;
   if (remote.length > 0) {
@@ -151,6 +205,9 @@ function gatewayOf({ checks, network }: Judged): Answer {
     detail: `${routersText(gateways)}${isLocal ? ", in the target's site" : ", from the same switch"}`,
   };
 }
+
+const betweenSitesBps = (network: Judged["network"]): number =>
+  network?.effect?.isBetweenSites === true ? network.effect.predictedBps : 0;
 
 const routersText = (gateways: readonly GatewayUse[]): string =>
   listText(gateways.map(({ address, routers }) => `${address} on ${listText(routers, "or")}`));

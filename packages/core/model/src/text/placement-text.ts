@@ -14,7 +14,7 @@ export function placementText({ cause, from, by, origin, why }: VmPlacement): st
     case "migration":
       switch (origin) {
         case "drs":
-          return `migrated${source} by DRS${reason}`;
+          return `migrated${source} by balancing${reason}`;
         case "dpm":
           return `migrated${source} by power management${reason}`;
         case "evacuation":

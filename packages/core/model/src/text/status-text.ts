@@ -1,11 +1,17 @@
 import { isInStandby } from "../hosts/in-standby.ts";
+import type { Alarm } from "../records/alarm.ts";
 import type { HostObservation } from "../records/host.ts";
 import type { StatusVerdict } from "../records/verdict.ts";
 import { countText } from "./count-text.ts";
 
 /** Says "no problems" only if every check that is on has passed. */
-export function problemsText(problems: number, verdicts: readonly StatusVerdict[]): string {
-  if (problems > 0) return countText(problems, "problem");
+export function problemsText(problems: readonly Pick<Alarm, "severity">[], verdicts: readonly StatusVerdict[]): string {
+  const critical = problems.filter(({ severity }) => severity === "critical").length;
+  const counts = [
+    ...(critical > 0 ? [countText(critical, "critical problem")] : []),
+    ...(problems.length > critical ? [countText(problems.length - critical, "warning")] : []),
+  ];
+  if (counts.length > 0) return counts.join(", ");
   return verdicts.every(({ state, isOff }) => state === "good" || isOff === true) ? "no problems" : "no alarms";
 }
 

@@ -8,6 +8,7 @@
  */
 import { doubtsOf, grouped, isBlocked } from "@trunkline/model";
 import type {
+  NetworkReport,
   BlockedVm,
   CheckResult,
   HostName,
@@ -24,6 +25,7 @@ import { sumOf } from "../sum-of.ts";
 import { groupLeaders } from "../rules/groups.ts";
 
 export interface MoveVerdict {
+  readonly network?: NetworkReport | undefined;
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction;
   /** Set if the VM can move only together with a copy of its disks. */

@@ -98,7 +98,7 @@ export const managerOperations = operationsOf({
     acts: "no",
     summary: "Reads the cluster, and returns the manager's answers without secrets.",
     params,
-    answers: { 200: z.object({ recording: z.string().describe("Text of a file for `trunkline fabric report`.") }) },
+    answers: { 200: z.object({ recording: z.string().describe("Text of a file for `trunkline network report`.") }) },
     errors: ["manager.unknown", ...readErrors],
   },
   "managers.remove": {

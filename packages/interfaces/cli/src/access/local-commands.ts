@@ -3,8 +3,8 @@ import { TrunklineError } from "@trunkline/model";
 import type { GlobalOptions } from "../context.ts";
 import { note } from "../output/print.ts";
 
-const ofStateFolder = /^(?:power-account|store|switch (?:add|test|remove)) /;
-const withoutController = /^(?:serve|demo|lab|plan|simulate|switch read|fabric (?:report|import)) /;
+const ofStateFolder = /^(?:power-account|host power account|store|(?:fabric )?switch (?:add|test|remove)) /;
+const withoutController = /^(?:serve|demo|lab|plan|simulate|(?:fabric )?switch read|fabric (?:report|import)) /;
 
 const pathOf = (command: Command): string =>
   command.parent === null ? "" : `${pathOf(command.parent)}${command.name()} `;

@@ -10,6 +10,8 @@ import type { AccessOptions } from "./embedded-service.ts";
 import { requestTimeout } from "./request-timeout.ts";
 import { runningService } from "./running-service.ts";
 import type { RunningService } from "./running-service.ts";
+import { withWaitingNotes } from "./waiting-notes.ts";
+import { note } from "../output/note.ts";
 
 export interface Access {
   readonly client: Client;
@@ -21,10 +23,11 @@ export async function withClient<T>(
   spec: AccessOptions,
   work: (access: Access) => Promise<T>,
 ): Promise<T> {
+  const explained = (client: Client): Client => (options.json === true ? client : withWaitingNotes(client, note));
   const running = await runningService(options);
   if (running !== undefined) {
     if (!running.isNamed) await refuseOtherHosts(options, running);
-    return await work({ client: running.client, isEmbedded: false });
+    return await work({ client: explained(running.client), isEmbedded: false });
   }
   if (spec.needsService === true)
     throw new TrunklineError(
@@ -38,7 +41,7 @@ export async function withClient<T>(
   const { embedService } = await import("./embedded-service.ts");
   const embedded = await embedService(options, spec);
   try {
-    return await work({ client: embedded.client, isEmbedded: true });
+    return await work({ client: explained(embedded.client), isEmbedded: true });
   } finally {
     await embedded.close();
   }

@@ -12,7 +12,7 @@ export const simulationFolder = (folder: string): string => join(folder, "simula
 
 /** Commands that begin to use real hosts, or that use no controller. */
 const withoutSimulation =
-  /^(?:host add|manager add|switch (?:add|read)|store|demo|lab|simulate|plan|help|completion)\b/;
+  /^(?:host add|manager add|(?:fabric )?switch (?:add|read)|store|demo|lab|simulate|plan|help|completion)\b/;
 
 /** A state folder with its own hosts or controller never stands for its simulation. */
 export async function chooseSimulation(program: Command, command: Command): Promise<void> {

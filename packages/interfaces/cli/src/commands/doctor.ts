@@ -1,4 +1,8 @@
 import type { Command } from "commander";
+import { nextStep } from "@trunkline/model";
+import { runningService } from "../access/running-service.ts";
+import { limits } from "../limits.ts";
+import { nextStepLines } from "../output/verdict-text.ts";
 import { examine } from "../doctor/examine.ts";
 import type { ExamineOptions } from "../doctor/examine.ts";
 import { healthy } from "../doctor/finding.ts";
@@ -16,7 +20,15 @@ export function addDoctorCommand(program: Command): void {
       const findings = await examine(options, thisMachine());
       const ok = healthy(findings);
       if (options.json === true) printJson({ ok, findings });
-      else printText(findingsText(findings).split("\n"));
+      else printText([findingsText(findings, options.verbose).split("\n"), ok ? ["", await guideLines(options)] : []]);
       process.exitCode = ok ? exitCode.success : exitCode.failed;
     });
+}
+
+/** Continues with the guide of `status`. The findings already say why a controller does not answer. */
+async function guideLines(options: ExamineOptions): Promise<readonly string[]> {
+  const running = await runningService(options).catch(() => undefined);
+  const signal = AbortSignal.timeout(limits.doctorQuestionMs);
+  const steps = await running?.client.call("automation.checklist", {}, { signal }).catch(() => undefined);
+  return steps === undefined ? ["See the next step with: trunkline status"] : nextStepLines(nextStep(steps.items));
 }

@@ -1,7 +1,14 @@
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
-import { indexFabric, trombonePaths } from "@trunkline/fabric";
-import { connectedText, countText, nextStep, problemsText } from "@trunkline/model";
+import {
+  indexFabric,
+  linksOnMap,
+  streamsOf,
+  trafficProblems,
+  withTraffic,
+  withTrafficWarning,
+} from "@trunkline/fabric";
+import { connectedText, countText, incidentsOf, nextStep, problemsText } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
@@ -10,7 +17,7 @@ import { colours } from "../output/colours.ts";
 import { paragraphs } from "../output/lines.ts";
 import type { Lines } from "../output/lines.ts";
 import { printJson, printText } from "../output/print.ts";
-import { stepLines, verdictLine } from "../output/verdict-text.ts";
+import { nextStepLines, verdictLine } from "../output/verdict-text.ts";
 
 export function addStatusCommand(program: Command): void {
   program
@@ -22,7 +29,7 @@ export function addStatusCommand(program: Command): void {
         const { hosts, vms } = await freshSnapshot(access);
         const status = await readStatus(access.client);
         const running = vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen).length;
-        const problems = problemsText(status.alarms.length + status.trombones.length, status.verdicts);
+        const problems = problemsText(problemsOf(status), status.verdicts);
         const summary = `${problems}; ${connectedText(hosts)}; ${countText(running, "VM")} running`;
         if (options.json === true) printJson({ summary, ...status });
         else printText(statusText(summary, status, access.isEmbedded));
@@ -35,23 +42,33 @@ async function readStatus(client: Client) {
   const { fabric } = await client.call("fabric.show", {}, call);
   const { items: alarms, verdicts = [] } = await client.call("alarms.list", {}, call);
   const { items: steps } = await client.call("automation.checklist", {}, call);
-  const trombones = trombonePaths(indexFabric(fabric)).map(({ title, why, bps }) => ({ title, why, rateBps: bps }));
-  return { alarms, trombones, verdicts, nextStep: nextStep(steps) ?? null };
+  const { items: moves } = await client.call("moves.list", { query: { isOver: false, limit: 100 } }, call);
+  const index = indexFabric(withTraffic(fabric));
+  const traffic = trafficProblems(index, linksOnMap(index, { streams: streamsOf(moves) }));
+  return {
+    alarms,
+    trombones: traffic.filter(({ kind }) => kind === "trombone"),
+    busyLinks: traffic.filter(({ kind }) => kind !== "trombone"),
+    verdicts: verdicts.map((one) => (one.subject === "network" ? withTrafficWarning(one, traffic) : one)),
+    nextStep: nextStep(steps) ?? null,
+  };
 }
+
+type Status = Awaited<ReturnType<typeof readStatus>>;
+
+const problemsOf = ({ alarms, trombones, busyLinks }: Status) => [...incidentsOf(alarms), ...trombones, ...busyLinks];
 
 const marks = { critical: colours.red("critical"), warning: colours.yellow("warning ") } as const;
 
-function statusText(summary: string, status: Awaited<ReturnType<typeof readStatus>>, isEmbedded: boolean): Lines {
-  const { alarms, trombones, verdicts, nextStep: step } = status;
-  const problems = [...alarms, ...trombones.map((one) => ({ ...one, severity: "warning" as const }))];
+function statusText(summary: string, status: Status, isEmbedded: boolean): Lines {
+  const { verdicts, nextStep: step } = status;
+  const problems = problemsOf(status);
   return paragraphs([
     [colours.bold(summary), problems.map(({ severity, title, why }) => `  ${marks[severity]}  ${title}: ${why}`)],
     verdicts.map((one) => verdictLine(one.subject, one)),
     [
       isEmbedded ? "No controller runs. Settings and automation need one: trunkline serve --detach" : [],
-      step === null
-        ? "The setup is complete."
-        : ["Next step (all steps: trunkline automation checklist)", stepLines(step)],
+      nextStepLines(step ?? undefined),
     ],
   ]);
 }

@@ -18,3 +18,13 @@ describe("the verdict about a host that cannot be reached", () => {
     );
   });
 });
+
+it("passed checks and the details of the lab appear only in verbose output", () => {
+  const findings: readonly Finding[] = [
+    unreachable,
+    { ...unreachable, name: "kvm2", state: "ok", message: "answers" },
+    { area: "lab", name: "qemu", state: "missing", isNeeded: false, message: "not installed" },
+  ];
+  expect(findingsText(findings)).toMatch(/no login\n\n1 of 3 checks pass.*\nonly the lab needs: qemu\n/);
+  expect(findingsText(findings, true)).toMatch(/no login[^]*answers[^]*not installed/);
+});

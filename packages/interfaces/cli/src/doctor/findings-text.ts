@@ -2,13 +2,21 @@ import { areas } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import { controllerLogin } from "./state.ts";
 
-export function findingsText(findings: readonly Finding[]): string {
-  const width = Math.max(...findings.map(({ name }) => name.length));
+/** Only verbose output lists the checks that pass, and the details of the optional lab. */
+export function findingsText(findings: readonly Finding[], verbose = false): string {
+  const open = findings.filter(({ state }) => state !== "ok");
+  const shown = verbose ? findings : open.filter(({ area }) => area !== "lab");
+  const width = Math.max(...shown.map(({ name }) => name.length));
   const blocks = areas.flatMap((area) => {
-    const lines = findings.filter((finding) => finding.area === area).flatMap((finding) => linesOf(finding, width));
+    const lines = shown.filter((finding) => finding.area === area).flatMap((finding) => linesOf(finding, width));
     return lines.length === 0 ? [] : [[area, ...lines].join("\n")];
   });
-  return [...blocks, verdictOf(findings)].join("\n\n");
+  const ofLab = open.filter(({ area }) => area === "lab").map(({ name }) => name);
+  const summary = [
+    `${findings.length - open.length} of ${findings.length} checks pass; --verbose lists all`,
+    ...(ofLab.length === 0 ? [] : [`only the lab needs: ${ofLab.join(", ")}`]),
+  ];
+  return [...blocks, [...(verbose ? [] : summary), verdictOf(findings)].join("\n")].join("\n\n");
 }
 
 function verdictOf(findings: readonly Finding[]): string {

@@ -73,7 +73,7 @@ export async function fixFabric(options: FixOptions): Promise<void> {
 }
 
 const problemsLeftText = (count: number): string =>
-  `${countText(count, "critical problem")} left; show them with: trunkline fabric check`;
+  `${countText(count, "critical problem")} left; show them with: trunkline network check`;
 
 async function fabricOf({ client }: Access): Promise<Fabric> {
   return (await client.call("fabric.show", {}, { signal: requestTimeout("long") })).fabric;

@@ -110,7 +110,7 @@ const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
  * Replaces the errors of an invalid document. They quote its values, and the file of another tool may contain
  * passwords.
  */
-const invalidDocument = "it is not a valid fabric document; trunkline fabric show --file lists its errors";
+const invalidDocument = "it is not a valid fabric document; trunkline network show --file lists its errors";
 
 function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undefined {
   try {

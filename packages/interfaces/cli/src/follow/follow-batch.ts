@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Client, InputOf } from "@trunkline/api";
 import type { Batch, BatchId } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
+import { planFactLines } from "../output/traffic-text.ts";
 import { followTask } from "./follow-task.ts";
 import { MigrationListPrinter } from "./migration-list-printer.ts";
 import type { ListOptions } from "./migration-list-printer.ts";
@@ -22,7 +23,11 @@ export async function followBatch<Begun extends Batch | null>(
   };
   try {
     return await followTask<Batch | Begun>(client, {
-      begin: async () => printed(await begin()),
+      begin: async () => {
+        const batch = await begin();
+        if (batch !== null && !output.json) for (const line of planFactLines(batch)) printer.remark(line);
+        return printed(batch);
+      },
       waits,
       isOver: (batch) => batch?.state !== "running",
       read: async (batch) => batch && (await showBatch(client, batch.id)),

@@ -51,12 +51,12 @@ export function outcomesText({ rules }: BalancePlan): readonly string[] {
     .flatMap(({ name, state, why }) => [`  ${state.padEnd(8)} rule ${name}`, ...why.map((text) => `      ${text}`)]);
 }
 
-export function targetsText({ name, host, here, why, targets }: VmTargets): Lines {
+export function targetsText({ name, host, here, why, targets }: VmTargets, verbose = false): Lines {
   return [
-    `${name} runs on ${host}: score ${points(here.score)}, CPU ${percent(here.cpuRatio)}, memory ${percent(here.memoryRatio)}`,
+    `${name} runs on ${host}: ${verbose ? `score ${points(here.score)}, ` : ""}CPU ${percent(here.cpuRatio)}, memory ${percent(here.memoryRatio)}`,
     ...why.map((sentence) => `  ${sentence}`),
     "",
-    tableLines(targets, targetColumns),
+    tableLines(targets, targetColumns, verbose),
   ];
 }
 
@@ -83,14 +83,24 @@ const placeColumns = [
 
 const targetColumns = [
   { title: "TARGET", value: ({ host }: VmTarget) => host },
-  { title: "GAIN", value: ({ gain }: VmTarget) => (gain === null ? "–" : points(gain)), isNumber: true },
+  {
+    title: "GAIN",
+    value: ({ gain }: VmTarget) => (gain === null ? "–" : points(gain)),
+    isNumber: true,
+    isDetail: true,
+  },
   { title: "CPU", value: ({ after }: VmTarget) => (after === null ? "–" : percent(after.cpuRatio)), isNumber: true },
   {
     title: "MEMORY",
     value: ({ after }: VmTarget) => (after === null ? "–" : percent(after.memoryRatio)),
     isNumber: true,
   },
-  { title: "SCORE", value: ({ after }: VmTarget) => (after === null ? "–" : points(after.score)), isNumber: true },
+  {
+    title: "SCORE",
+    value: ({ after }: VmTarget) => (after === null ? "–" : points(after.score)),
+    isNumber: true,
+    isDetail: true,
+  },
   { title: "", value: ({ obstacle }: VmTarget) => obstacle ?? "" },
 ] as const;
 

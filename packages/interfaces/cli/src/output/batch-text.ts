@@ -2,7 +2,7 @@ import { countText } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, CheckResult, PlannedStep } from "@trunkline/model";
 import { checkLines, findingLines, shortId, unknownLines, withoutFix } from "./text.ts";
 import { roughly } from "./units.ts";
-import { busiestLinkLines } from "./traffic-text.ts";
+import { planFactLines } from "./traffic-text.ts";
 import { colours } from "./colours.ts";
 import type { Lines } from "./lines.ts";
 import { linesOf } from "./lines.ts";
@@ -29,9 +29,13 @@ export function batchPlanText(plan: BatchPlan, verbose = false): Lines {
 }
 
 export const planSummaryLines = (
-  { links, network, unknowns }: Pick<BatchPlan, "links" | "network" | "unknowns">,
+  { facts, links, network, unknowns }: Pick<BatchPlan, "facts" | "links" | "network" | "unknowns">,
   verbose: boolean,
-): readonly string[] => [...busiestLinkLines(links), ...networkCheckLines(network, verbose), ...unknownLines(unknowns)];
+): readonly string[] => [
+  ...planFactLines({ facts, links }),
+  ...networkCheckLines(network, verbose),
+  ...unknownLines(unknowns),
+];
 
 /** Effects of several migrations on the network. Only verbose output repeats a kind of warning. */
 function networkCheckLines(checks: readonly CheckResult[], verbose: boolean): readonly string[] {

@@ -163,7 +163,7 @@ export function sprawlText({ ports, removable, instancesBefore, instancesAfter }
       { title: "NO KNOWN USE", value: (port) => String(port.removable), isNumber: true },
     ]),
     `VLANs without a known use: ${removable}${trees}`,
-    ...(proven === 0 ? [] : [`proven to be removable: ${proven}; trunkline fabric check prints the commands`]),
+    ...(proven === 0 ? [] : [`proven to be removable: ${proven}; trunkline network check prints the commands`]),
     ...(proven === removable
       ? []
       : [

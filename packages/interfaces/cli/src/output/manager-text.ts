@@ -44,7 +44,7 @@ export function managerTestText({ manager, cannotMigrate, openUplinks }: Manager
       ? []
       : withFix(
           `the switch ports of these uplinks are unknown, so their VLANs cannot be checked: ${uplinks}`,
-          "add the switches with trunkline switch add, or describe the cables (trunkline help managers)",
+          "add the switches with trunkline network switch add, or describe the cables (trunkline help managers)",
         )),
   ];
 }

@@ -6,25 +6,27 @@ import {
   samplingText,
   tableLines,
 } from "@trunkline/model";
-import type { LinkHistory, MovePreview, PlannedLink, TrafficStatus, VmTraffic } from "@trunkline/model";
+import type { BatchPlan, LinkHistory, MovePreview, NetworkAnswer, TrafficStatus, VmTraffic } from "@trunkline/model";
 import { factLines, rate } from "./units.ts";
 import { paragraphs } from "./lines.ts";
 import type { Lines } from "./lines.ts";
 import { colours } from "./colours.ts";
 
-export const busiestLinkLines = (links: readonly PlannedLink[] | undefined): readonly string[] =>
-  factLines([["Busiest link", busiestLinkText(links)]]);
-
 const factColours = { pass: colours.green, warn: colours.yellow, block: colours.red, unknown: colours.cyan } as const;
+
+function rowOf({ title, severity, figure, detail, step }: NetworkAnswer): readonly [string, string] {
+  return [title, `${factColours[severity](figure)}: ${detail}${step === undefined ? "" : `; to find out: ${step}`}`];
+}
+
+/** The lines VLAN, Uplink and Gateway of several migrations. Plans without them name their busiest link. */
+export const planFactLines = ({ facts, links }: Pick<BatchPlan, "facts" | "links">): readonly string[] =>
+  factLines(facts?.map(rowOf) ?? [["Busiest link", busiestLinkText(links)]]);
 
 /** The lines VLAN, Uplink and Gateway. A migration that was never checked has none. */
 export function networkFactLines(report: MovePreview, verbose: boolean): readonly string[] {
   const { network, outcome } = report;
   if (network === undefined) return [];
-  const rows = networkFacts(report).map(({ title, severity, figure, detail, step }) => {
-    const next = step === undefined ? "" : `; to find out: ${step}`;
-    return [title, `${factColours[severity](figure)}: ${detail}${next}`] as const;
-  });
+  const rows = networkFacts(report).map(rowOf);
   // The line of the gateway has the effect between the sites.
   const hasEffect = outcome !== "refused" && (verbose || network.effect?.isBetweenSites === false);
   return factLines([...rows, ["Lasting effect", hasEffect ? lastingEffectText(network) : undefined]]);
@@ -49,7 +51,7 @@ export function peersText(traffic: VmTraffic, verbose = false): Lines {
       },
       { title: "SOURCE", value: ({ source }) => source, isDetail: peers.every(({ source }) => source === "measured") },
       { title: "PATH", value: ({ path }) => path?.join(" > ") ?? "unknown", isDetail: true },
-      { title: "DETOUR", value: ({ path, detour }) => detour ?? (path === null ? "unknown" : "none") },
+      { title: "TROMBONE", value: ({ path, detour }) => detour ?? (path === null ? "unknown" : "none") },
     ],
     verbose,
   );

@@ -1,12 +1,15 @@
-import { verdictLabel, verdictSubjects } from "@trunkline/model";
+import { shownState, verdictLabel, verdictSubjects, verdictSummary } from "@trunkline/model";
 import type { AutomationStep, ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import { colours } from "./colours.ts";
 
 const colors = { good: colours.green, bad: colours.yellow, "not-checked": colours.bold } as const;
 
+const colourOf = (verdict: StatusVerdict) =>
+  verdict.isOff === true ? colours.dim : verdict.isCritical === true ? colours.red : colors[shownState(verdict)];
+
 /** For example "Network: Not checked: could not read sw1". */
 export const titledVerdict = ({ title, ...verdict }: StatusVerdict & { readonly title: string }): string =>
-  `${title}: ${(verdict.isOff === true ? colours.dim : colors[verdict.state])(verdictLabel(verdict))}: ${verdict.summary}`;
+  `${title}: ${colourOf(verdict)(verdictLabel(verdict))}: ${verdictSummary(verdict)}`;
 
 export const verdictLine = (subject: ClusterVerdict["subject"], verdict: StatusVerdict): string =>
   titledVerdict({ ...verdict, title: verdictSubjects[subject] });
@@ -16,3 +19,8 @@ export function stepLines(step: AutomationStep): readonly string[] {
   const commands = [`  ${command}`, ...(alternative === undefined ? [] : [`  or: ${alternative.command}`])];
   return [titledVerdict(step), ...(state === "good" ? [] : commands)];
 }
+
+export const nextStepLines = (step: AutomationStep | undefined): readonly string[] =>
+  step === undefined
+    ? ["The setup is complete."]
+    : ["Next step (all steps: trunkline automation checklist)", ...stepLines(step)];

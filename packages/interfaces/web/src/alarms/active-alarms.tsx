@@ -1,7 +1,8 @@
 /** Shows the active alarms in the header and on their objects. One request serves all rows of a list. */
 import { createContext, useContext } from "react";
 import type { ReactNode } from "react";
-import { alarmsAbout } from "@trunkline/model";
+import { useLocation } from "react-router";
+import { alarmsAbout, incidentsOf } from "@trunkline/model";
 import type { Alarm, AlarmObject } from "@trunkline/model";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
@@ -22,7 +23,8 @@ export const useAlarmsOf = (object: AlarmObject): readonly Alarm[] => alarmsAbou
 
 export function AlarmCount() {
   const alarms = useContext(Alarms);
-  if (alarms?.length === 0) return null;
+  // The Overview has its own count, which includes trombones and busy links.
+  if (useLocation().pathname === "/" || alarms?.length === 0) return null;
   return (
     <ScreenLink to="/">
       {alarms === null ? <StateLabel status="unknown">Alarms unknown</StateLabel> : <CountLabel {...{ alarms }} />}
@@ -46,7 +48,7 @@ function CountLabel({ alarms }: { readonly alarms: readonly Alarm[] }) {
       status={alarms.some(({ severity }) => severity === "critical") ? "danger" : "warning"}
       title={alarms[0]?.title}
     >
-      {plural(alarms.length, "alarm")}
+      {plural(incidentsOf(alarms).length, "alarm")}
     </StateLabel>
   );
 }

@@ -1,4 +1,4 @@
-import type { Alarm, AlarmObject } from "@trunkline/model";
+import type { Alarm, AlarmObject, Incident, TrunklineError } from "@trunkline/model";
 import { Button } from "@patternfly/react-core";
 import type { ReactNode } from "react";
 import { useNavigate } from "react-router";
@@ -9,6 +9,8 @@ import { useAct } from "../data/use-act.ts";
 import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { Age } from "../show/age.tsx";
 import { sentence } from "../show/error-text.ts";
+import { commandsIn } from "../show/fix-command.ts";
+import { CodeLine } from "../controls/code-line.tsx";
 import { Panel } from "../controls/panel.tsx";
 import { useAlarmsOf } from "./active-alarms.tsx";
 import "./alarm-list.css";
@@ -24,7 +26,7 @@ const pageOf = ({ id, kind, move, vm, host }: Alarm): string => {
   if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
   if (kind === "network-missing") return "/fabric";
   if (kind === "storage-filling") return "/storage";
-  if (kind === "notification-failed") return "/settings";
+  if (kind === "notification-failed") return "/settings?show=alarms";
   if (vm !== undefined) return `/vms/${vm}`;
   if (host !== undefined)
     return `/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`;
@@ -52,7 +54,7 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
 }
 
 /** @param title replaces the link to the alarm's page, which then follows as its action. */
-export function AlarmItem({ alarm, title }: { readonly alarm: Alarm; readonly title?: ReactNode }) {
+export function AlarmItem({ alarm, title }: { readonly alarm: Incident; readonly title?: ReactNode }) {
   const [why = "", ...fix] = alarm.why.split(". Fix: ");
   return (
     <li data-severity={alarm.severity}>
@@ -67,11 +69,7 @@ export function AlarmItem({ alarm, title }: { readonly alarm: Alarm; readonly ti
           </>
         )}
       </span>
-      {fix.length > 0 && (
-        <span>
-          <strong>Fix:</strong> {fix.join(". Fix: ")}
-        </span>
-      )}
+      {fix.length > 0 && <Fix text={fix.join(". Fix: ")} />}
       <span className="tl-troubles__actions">
         {alarm.hasFix === true ? (
           <FixButton alarm={alarm} />
@@ -82,6 +80,22 @@ export function AlarmItem({ alarm, title }: { readonly alarm: Alarm; readonly ti
       </span>
     </li>
   );
+}
+
+function Fix({ text }: { readonly text: string }) {
+  const commands = commandsIn(text);
+  if (commands.length === 0)
+    return (
+      <span>
+        <strong>Fix:</strong> {text}
+      </span>
+    );
+  return commands.map(({ where, command }) => (
+    <div key={`${where} ${command}`}>
+      <strong>{`Fix ${where}`.trim()}:</strong>
+      <CodeLine text={command} label="Copy the fix" isOpen />
+    </div>
+  ));
 }
 
 function FixButton({ alarm: { id, title } }: { readonly alarm: Alarm }) {
@@ -99,20 +113,21 @@ function FixButton({ alarm: { id, title } }: { readonly alarm: Alarm }) {
   );
 }
 
-function Acknowledgement({ alarm: { id, title, acknowledged } }: { readonly alarm: Alarm }) {
+function Acknowledgement({ alarm }: { readonly alarm: Incident }) {
+  const { title, acknowledged, parts = [alarm] } = alarm;
   const acknowledge = useAct("alarms.acknowledge");
   const notify = useNotices();
   if (acknowledged !== undefined) {
     const { by, comment } = acknowledged;
     return <span className="tl-subtle">{`Acknowledged by ${by}${comment === "" ? "" : `: ${comment}`}`}</span>;
   }
-  const act = (): void =>
-    acknowledge.mutate(
-      { body: { id } },
-      { onError: (error) => notify(refusalNotice(`Could not acknowledge “${title}”`, error)) },
-    );
+  const act = async (): Promise<void> => {
+    const onError = (error: TrunklineError): void => notify(refusalNotice(`Could not acknowledge “${title}”`, error));
+    for (const { id } of parts.filter((part) => part.acknowledged === undefined))
+      await acknowledge.mutateAsync({ body: { id } }).catch(onError);
+  };
   return (
-    <ActButton needs="operator" variant="link" isPending={acknowledge.isPending} onAct={act}>
+    <ActButton needs="operator" variant="link" isPending={acknowledge.isPending} onAct={() => void act()}>
       Acknowledge
     </ActButton>
   );

@@ -28,13 +28,13 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
     { name: "add-power-control", address: "/hosts/hedy?power=add" },
     { name: "maintenance", address: "/hosts", open: selected("Select ada", "Enter maintenance mode") },
     { name: "standby", address: "/power", open: pressInRow(/^hedy /, "Test wake-up") },
-    { name: "level", address: "/cluster", open: press("Change level of DRS") },
+    { name: "level", address: "/cluster", open: press("Change mode of balancing") },
     { name: "update", address: "/updates?start=yes" },
     { name: "pool", address: "/cluster?pool=%2B" },
     { name: "fix", address: "/fabric?fix=critical" },
     { name: "reboot", address: "/vms/web-01?ask=reboot" },
     { name: "power-several", address: "/vms", open: selected("Select all on this page", /^Power/, "Reboot") },
-    { name: "user", address: "/settings", open: pressInRow(/^vera /, "Edit") },
+    { name: "user", address: "/settings?show=users", open: pressInRow(/^vera /, "Edit") },
   ];
 }
 

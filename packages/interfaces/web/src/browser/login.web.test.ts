@@ -29,7 +29,7 @@ test("users log in with the provider, and a logout applies to all tabs", async (
     await page.getByRole("heading", { name: "Hosts" }).waitFor();
     expect(page.url()).toBe(`${service.url}/hosts?sort=name`);
     const other = await page.context().newPage();
-    await other.goto(`${service.url}/settings`);
+    await other.goto(`${service.url}/settings?show=users`);
     await other.getByRole("cell", { name: "OpenID provider" }).waitFor();
     await expectAccessible(other);
     await page.getByRole("button", { name: "grace", exact: true }).click();

@@ -134,7 +134,7 @@ test("a host shows its plan before the evacuation, which can be cancelled", asyn
 });
 
 test("settings show the configuration and the request for it", async () => {
-  await using open = await stage.openAsAdmin("/settings");
+  await using open = await stage.openAsAdmin("/settings?show=advanced");
   const { page } = open;
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   const panel = page.getByRole("region", { name: "Advanced" });

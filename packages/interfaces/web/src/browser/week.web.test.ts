@@ -131,13 +131,14 @@ test.each(["by keyboard alone", "by mouse"])(
     // Send a test alarm.
     await search("Settings");
     await heading("Settings");
+    await press(button("Alarms"));
     await press(button("Send test alarm"));
     await page.getByText("Test alarm accepted").waitFor();
 
     // The stuck evacuation causes an alarm by mail. Acknowledge it.
     await expect.poll(() => mail.messages.some((message) => message.includes(host)), timeout).toBe(true);
     await openScreen("Overview");
-    const trouble = page.getByRole("listitem").filter({ has: page.getByRole("link", { name: new RegExp(host) }) });
+    const trouble = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: new RegExp(host) }) });
     await press(trouble.getByRole("button", { name: "Acknowledge" }).first());
     await trouble.getByText("Acknowledged by first-admin").first().waitFor();
     await search(`evacuate ${host}`);
@@ -169,8 +170,8 @@ test.each(["by keyboard alone", "by mouse"])(
 
     // Turn on automatic balancing, which separates the two VMs.
     await openScreen("Automation");
-    await press(button("Change level of DRS"));
-    const level = page.getByRole("dialog", { name: "Balancing (DRS)" });
+    await press(button("Change mode of balancing"));
+    const level = page.getByRole("dialog", { name: "Balancing" });
     // The arrow keys select within a group of radio buttons.
     await level.getByRole("radio", { name: "Manual" }).focus();
     await page.keyboard.press("ArrowDown");

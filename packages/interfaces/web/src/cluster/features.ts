@@ -9,10 +9,7 @@ export interface Level {
 
 export interface Feature {
   readonly path: "balance.automation" | "failover.automation" | "power.automation";
-  /** Abbreviation that administrators know. */
-  readonly name: string;
   readonly title: string;
-  readonly switchLabel: string;
   /** The level that the switch selects when it is turned off. The levels after it act without a user. */
   readonly offLevel: string;
   readonly levels: readonly Level[];
@@ -20,9 +17,7 @@ export interface Feature {
 
 export const drs: Feature = {
   path: "balance.automation",
-  name: "DRS",
   title: "Balancing",
-  switchLabel: "DRS automation",
   offLevel: "manual",
   levels: [
     { value: "manual", label: "Manual", effect: "Trunkline recommends migrations, and starts none of them." },
@@ -41,9 +36,7 @@ export const drs: Feature = {
 
 export const ha: Feature = {
   path: "failover.automation",
-  name: "HA",
   title: "Failover",
-  switchLabel: "HA automation",
   offLevel: "manual",
   levels: [
     { value: "off", label: "Off", effect: "VMs of a failed host stay off." },
@@ -63,9 +56,7 @@ export const ha: Feature = {
 
 export const dpm: Feature = {
   path: "power.automation",
-  name: "DPM",
   title: "Standby",
-  switchLabel: "DPM automation",
   offLevel: "manual",
   levels: [
     { value: "off", label: "Off", effect: "Hosts change their power state only on request." },

@@ -23,7 +23,7 @@ interface LevelDialogProps {
   readonly close: () => void;
 }
 
-export function LevelDialog({ feature: { path, name, title, levels }, current, initial, close }: LevelDialogProps) {
+export function LevelDialog({ feature: { path, title, levels }, current, initial, close }: LevelDialogProps) {
   const [chosen, setChosen] = useState(initial);
   const change = useAct("service.set");
   const notify = useNotices();
@@ -33,7 +33,7 @@ export function LevelDialog({ feature: { path, name, title, levels }, current, i
       { body: { path, value: chosen } },
       {
         onSuccess: () => {
-          notify({ variant: "success", title: `${title} (${name}): ${label}` });
+          notify({ variant: "success", title: `${title}: ${label}` });
           close();
         },
         onError: (error) => notify(refusalNotice(`Could not change ${title.toLowerCase()}`, error)),
@@ -41,7 +41,7 @@ export function LevelDialog({ feature: { path, name, title, levels }, current, i
     );
   return (
     <Dialog
-      title={`${title} (${name})`}
+      title={title}
       label="Apply"
       isWide
       needs="admin"
@@ -51,7 +51,7 @@ export function LevelDialog({ feature: { path, name, title, levels }, current, i
       close={close}
     >
       <fieldset className="tl-choices">
-        <legend className="tl-spoken">Automation level</legend>
+        <legend className="tl-spoken">Automation mode</legend>
         {levels.map((level) => (
           <Radio
             key={level.value}

@@ -38,7 +38,7 @@ export function LevelButton({ feature }: { readonly feature: Feature }) {
   return (
     <span className="tl-level">
       <span>
-        {feature.name}: <strong>{level.label}</strong>
+        {feature.title}: <strong>{level.label}</strong>
       </span>
       <ActButton needs="admin" variant="secondary" why={why} onAct={() => choose()}>
         Change automation
@@ -50,13 +50,13 @@ export function LevelButton({ feature }: { readonly feature: Feature }) {
 
 export function LevelSwitch({ feature, known }: { readonly feature: Feature; readonly known: KnownLevel }) {
   const { level, why, choose } = known;
-  const { levels, offLevel, switchLabel } = feature;
+  const { levels, offLevel, title } = feature;
   const automatic = levels.slice(levels.findIndex(({ value }) => value === offLevel) + 1);
   return (
     <span title={why}>
       <Switch
-        id={`switch-${feature.name}`}
-        label={switchLabel}
+        id={`switch-${title}`}
+        label={`Automatic ${title.toLowerCase()}`}
         isChecked={level !== undefined && automatic.includes(level)}
         isDisabled={level === undefined || why !== undefined}
         onChange={(_, isOn) => choose(isOn ? automatic.at(-1)?.value : offLevel)}

@@ -50,7 +50,7 @@ function Remedy({ fix, rule }: { readonly fix: string; readonly rule: string }) 
   if (rule !== gatewayRule) return lines;
   return (
     <details className="tl-checks__advice">
-      <summary>The VM stays reachable. Avoiding the detour changes the network design.</summary>
+      <summary>The VM stays reachable. Avoiding the trombone changes the network design.</summary>
       <p>
         Filters between the sites would drop the gateway protocol and its ARP packets, so that each site has its own
         active gateway. This affects all VMs of the VLAN. Incoming traffic still arrives in the old site, so a firewall

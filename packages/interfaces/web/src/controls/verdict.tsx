@@ -1,4 +1,4 @@
-import { needsAttention, verdictLabel, verdictSubjects } from "@trunkline/model";
+import { needsAttention, shownState, verdictLabel, verdictSubjects, verdictSummary } from "@trunkline/model";
 import type { ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import { sentence } from "../show/error-text.ts";
 import { ScreenLink } from "./screen-link.tsx";
@@ -18,12 +18,12 @@ export interface VerdictTextProps {
 }
 
 export function VerdictText({ subject, verdict }: VerdictTextProps) {
-  const { state, summary, isOff } = verdict;
-  const status = subject === "network" && state === "bad" ? "danger" : verdictStatuses[state];
+  const { isOff, isCritical } = verdict;
+  const status = isCritical === true ? "danger" : verdictStatuses[shownState(verdict)];
   return (
     <span className="tl-verdict" data-subject={subject}>
       <StateLabel status={isOff === true ? undefined : status}>{verdictLabel(verdict)}</StateLabel>{" "}
-      <span>{sentence(summary)}</span>
+      <span>{sentence(verdictSummary(verdict))}</span>
     </span>
   );
 }
@@ -37,7 +37,7 @@ const pages: Readonly<Record<ClusterVerdict["subject"], string>> = {
 
 export interface VerdictListProps {
   readonly verdicts: readonly ClusterVerdict[];
-  /** Each subject links to its page, and only a problem shows its reason. */
+  /** Each subject links to its page, and only a problem shows its reason. Those of the network have their own list. */
   readonly hasLinks?: boolean;
 }
 
@@ -53,7 +53,10 @@ export function VerdictList({ verdicts, hasLinks = false }: VerdictListProps) {
               verdictSubjects[subject]
             )}
           </dt>
-          <dd title={hasLinks ? verdict.summary : undefined} data-brief={hasLinks && !needsAttention(verdict)}>
+          <dd
+            title={hasLinks ? verdictSummary(verdict) : undefined}
+            data-brief={hasLinks && (subject === "network" || !needsAttention(verdict))}
+          >
             <VerdictText subject={subject} verdict={verdict} />
           </dd>
         </div>

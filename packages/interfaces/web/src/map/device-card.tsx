@@ -5,7 +5,7 @@ import type { DragEvent } from "react";
 import { useNavigate } from "react-router";
 import { useMay } from "../session/session.ts";
 import { powerTexts } from "../show/power-text.ts";
-import { percent, plural } from "../show/units.ts";
+import { percent } from "../show/units.ts";
 import type { Placed } from "./layout.ts";
 import { selectEnd, useMapView, useLayerMarks } from "./map-view.ts";
 import { useAlarmsOf } from "../alarms/active-alarms.tsx";
@@ -67,7 +67,8 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
   const kind =
     emphasis === "trombone" ? "active gateway" : (texts?.note ?? index.device(placed.name)?.kind ?? "device");
   const alarms = useAlarmsOf(placed.name);
-  const alarmText = alarms.length === 0 ? undefined : plural(alarms.length, "alarm");
+  const isCritical = alarms.some(({ severity }) => severity === "critical");
+  const alarmText = alarms.length === 0 ? undefined : isCritical ? "Critical" : "Warning";
   const summary = host === undefined ? undefined : hostSummary(host, vmsOf.get(placed.name));
   const state = isSummary && summary?.state === "Connected" ? undefined : summary?.state;
   const status = past === undefined ? (state ?? alarmText) : undefined;
@@ -83,11 +84,7 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
         data-kind={emphasis}
         data-selected={selected.includes(placed.name)}
         title={summary && `${placed.name}: ${summary.text}`}
-        data-trouble={
-          past === undefined && (summary?.hasProblem === true || alarms.some(({ severity }) => severity === "critical"))
-            ? "yes"
-            : undefined
-        }
+        data-trouble={past === undefined && (summary?.hasProblem === true || isCritical) ? "yes" : undefined}
         aria-pressed={get("at") === placed.name}
         onClick={({ target }) => {
           const chip = target instanceof HTMLElement ? target.closest<HTMLElement>("[data-vm]") : null;

@@ -25,20 +25,76 @@ interface LayerProps {
 
 /** From the widest to the narrowest, so that all bands of a link stay visible. */
 const kinds = ["full", "copy", "flow", "trombone", "missing"] as const;
-const [labelWidth, lift, drop] = [240, 20, 36];
-const curveDepth = 56;
+const [labelWidth, lift] = [240, 20];
+const curveDepth = 36;
 /** Labels do not shrink below their size at this zoom. */
 const readableZoom = 0.8;
 
-const topOf = (box: Box): Point => ({ x: centre(box).x, y: box.y });
 const bottomOf = (box: Box): Point => ({ x: centre(box).x, y: box.y + box.height });
 
-/** A label covers the middle of a link between two tiers. It stands above two neighbours that are close together. */
-function middleOf(line: Line): Point {
+/** A label stands beside a link between two tiers, and above a link between neighbours. */
+function beside(line: Line): { readonly at: Point; readonly side: string } {
   const { x, y } = pointOn(line, 0.5);
-  if (line.from.y !== line.to.y) return { x, y: y + drop };
-  const isTight = Math.abs(line.from.x - line.to.x) < labelWidth;
-  return { x, y: isTight ? y - lift : y };
+  const [dx, dy] = [line.to.x - line.from.x, line.to.y - line.from.y];
+  if (dy !== 0) return { at: { x, y }, side: dx * dy < 0 ? "left" : "right" };
+  return { at: { x, y: Math.abs(dx) < labelWidth ? y - lift : y }, side: "above" };
+}
+
+/** An arrow is beyond the middle, so that those of both directions fit on one link. */
+function arrowOn({ from, to }: Line): string {
+  const { x, y } = pointOn({ from, to }, 0.66);
+  return `translate(${x} ${y}) rotate(${(Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI})`;
+}
+
+interface BandProps {
+  readonly kind: Highlight["kind"];
+  readonly d: string;
+  readonly arrows?: readonly string[];
+}
+
+const Band = ({ kind, d, arrows = [] }: BandProps) => (
+  <g data-kind={kind}>
+    <path d={d} />
+    <path d={d} />
+    {[...new Set(arrows)].map((transform) => (
+      <polygon key={transform} points="-9,-13 14,0 -9,13" transform={transform} />
+    ))}
+  </g>
+);
+
+const meanings = {
+  full: "Busy link",
+  copy: "Migration",
+  flow: "Traffic between VMs",
+  trombone: "Trombone: traffic goes to a distant gateway and back",
+  missing: "The network does not pass",
+} as const;
+
+/** Explains only what the map shows at the moment. */
+export function HighlightLegend({ highlights }: Emphasis) {
+  const hasUntested = useTopology().drawing.links.some(({ isUnknown }) => isUnknown === true);
+  return (
+    <ul className="tl-legend" aria-label="Legend">
+      {(hasUntested ? [false, true] : [false]).map((isUnknown) => (
+        <li key={String(isUnknown)}>
+          <svg width="29" height="14" aria-hidden="true">
+            <path className="tl-cable" data-unknown={isUnknown} d="M0 7H29" />
+          </svg>
+          {isUnknown ? "Not tested" : "Link"}
+        </li>
+      ))}
+      {kinds
+        .filter((kind) => highlights.some((one) => one.kind === kind))
+        .map((kind) => (
+          <li key={kind}>
+            <svg className="tl-bands" width="29" height="14" viewBox="0 0 58 28" aria-hidden="true">
+              <Band kind={kind} d="M0 14H58" />
+            </svg>
+            {meanings[kind]}
+          </li>
+        ))}
+    </ul>
+  );
 }
 
 export function HighlightLayer({ lines, places }: LayerProps) {
@@ -57,30 +113,32 @@ export function HighlightLayer({ lines, places }: LayerProps) {
       `M${one.x} ${one.y}C${one.x} ${one.y + curveDepth} ${other.x} ${other.y + curveDepth} ${other.x} ${other.y}`,
     ];
   };
+  const arrowsOf = ({ arrows = [] }: Highlight): readonly string[] =>
+    arrows.flatMap(({ link, from }) => {
+      const line = lines.get(link);
+      return line === undefined ? [] : arrowOn(figures.get(link)?.a === from ? line : { from: line.to, to: line.from });
+    });
+  const hasCurves = highlights.some(({ links, ends }) => ends !== undefined && !links.some((link) => lines.has(link)));
   const labels = highlights.flatMap(({ kind, label }) => {
     if (label === undefined) return [];
     const { a = "", b = "" } = figures.get(label.link ?? "") ?? {};
-    // The links of a host are too close together for labels, so these stand above the host.
+    // The links of a host are too close together for labels, so these stand below its rack.
     const host = [a, b].find((device) => hosts.has(device));
     const [line, box] = [lines.get(label.link ?? ""), places.get(host ?? label.device)];
-    const side = kind === "copy" || kind === "flow" ? "below" : "above";
-    const at =
-      line !== undefined && host === undefined ? middleOf(line) : box && (side === "above" ? topOf : bottomOf)(box);
-    return at === undefined ? [] : [{ kind, text: label.lines.join("\n"), side, at }];
+    const text = label.lines.join("\n");
+    if (line !== undefined && host === undefined) return [{ kind, text, ...beside(line) }];
+    if (box === undefined) return [];
+    const rack = drawing.layout.racks.find((one) => one.hosts.includes(host ?? label.device));
+    const at = { x: centre(box).x, y: bottomOf(rack ?? box).y + (hasCurves ? lift : 0) };
+    return [{ kind, text, side: "below", at }];
   });
   return (
     <ViewportPortal>
       <svg className="tl-bands" aria-hidden="true">
         {kinds.map((kind) => {
-          const d = [...new Set(highlights.filter((one) => one.kind === kind).flatMap(pathsOf))].join("");
-          return (
-            d !== "" && (
-              <g key={kind} data-kind={kind}>
-                <path d={d} />
-                <path d={d} />
-              </g>
-            )
-          );
+          const own = highlights.filter((one) => one.kind === kind);
+          const d = [...new Set(own.flatMap(pathsOf))].join("");
+          return d !== "" && <Band key={kind} kind={kind} d={d} arrows={own.flatMap(arrowsOf)} />;
         })}
       </svg>
       {[...grouped(labels, ({ at }) => `translate(${at.x}px, ${at.y}px)`)].map(([place, own]) => (

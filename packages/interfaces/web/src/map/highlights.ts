@@ -1,19 +1,18 @@
 /** What stands out on the map: missing networks, trombones, migrations and full links. Everything else stays grey. */
-import { flowPath, linkId, memoryPath } from "@trunkline/fabric";
-import type { FabricIndex, Flow, Placement, TrombonePath } from "@trunkline/fabric";
+import { busyLinks, flowPath, linkId, memoryPath, possibleCrossings } from "@trunkline/fabric";
+import type { FabricIndex, Flow, Placement, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { grouped, rateText } from "@trunkline/model";
 import type { NetworkMatrix } from "@trunkline/model";
-import { bandOf } from "../controls/load-bar.tsx";
 import { limits } from "../limits.ts";
 import { lackingPorts } from "../network/vlan-carriage.ts";
 import { percent } from "../show/units.ts";
 import { networkLink, segmentOf } from "./drawing.ts";
-import { crossingsOf } from "./link-figures.ts";
-import type { LinkOnMap } from "./link-figures.ts";
 
 export interface Highlight {
   readonly kind: "missing" | "trombone" | "copy" | "flow" | "full";
   readonly links: readonly string[];
+  /** Arrows on the links, pointing away from the sender. */
+  readonly arrows?: readonly { readonly link: string; readonly from: string }[];
   /** Two hosts. They are joined by a curve if the map has none of the links. */
   readonly ends?: readonly [string, string];
   /** The label is on `link`, or below `device` if the map lacks this link. */
@@ -48,8 +47,8 @@ function routeOf(index: FabricIndex, flow: Flow, placement: Placement) {
   return {
     gateways: forward.kind === "known" ? forward.waypoints.filter(({ role }) => role === "gateway") : [],
     crossings: [
-      ...crossingsOf(forward).map((one) => ({ ...one, bps: one.share * flow.rateBps })),
-      ...crossingsOf(reverse).map((one) => ({ ...one, bps: one.share * (flow.reverseRateBps ?? 0) })),
+      ...possibleCrossings(forward).map((one) => ({ ...one, bps: one.share * flow.rateBps })),
+      ...possibleCrossings(reverse).map((one) => ({ ...one, bps: one.share * (flow.reverseRateBps ?? 0) })),
     ],
   };
 }
@@ -65,6 +64,7 @@ export function tromboneOf(
   return {
     kind: "trombone",
     links: crossings.map((one) => one.link),
+    arrows: crossings,
     label: { lines: [`Trombone: ${rateText(bps)}`, "to the gateway and back"], link, device: from },
     vms: flows.flatMap((flow) => [flow.from, flow.to]),
     devices: routes.flatMap(({ gateways }) => gateways.map(({ device }) => device)),
@@ -90,22 +90,39 @@ export function trafficOf(index: FabricIndex, flows: readonly Flow[], placement:
 }
 
 /** The largest measured flows between VMs on different hosts, for a map that knows no paths. */
-export function measuredFlows(index: FabricIndex, placement: Placement): readonly Highlight[] {
+export function measuredFlows(
+  index: FabricIndex,
+  placement: Placement,
+  matrix: NetworkMatrix | undefined,
+): readonly Highlight[] {
   const vms = index.fabric.measured?.vms ?? [];
   const hosts = new Map(vms.map(({ name, host }) => [name, placement.get(name) ?? host]));
+  // The samples do not say which network a VM with several of them has used.
+  const linkOf = (vm: string, host: string): readonly string[] => {
+    const own = matrix?.networks.filter((network) => network.vms.includes(vm)) ?? [];
+    return own.length === 1 ? own.map((network) => networkLink(network, host)) : [];
+  };
   const pairs = vms.flatMap(({ name, peers = [] }) =>
     peers.flatMap(({ kind, name: peer, sentBps, receivedBps }) => {
       const [from, to] = [hosts.get(name), hosts.get(peer)];
       if (kind !== "vm" || from === undefined || to === undefined || from === to) return [];
-      return [{ title: [name, peer].toSorted().join(" ↔ "), ends: [from, to] as const, bps: sentBps + receivedBps }];
+      return [
+        {
+          title: [name, peer].toSorted().join(" ↔ "),
+          vms: [name, peer] as const,
+          ends: [from, to] as const,
+          bps: sentBps + receivedBps,
+        },
+      ];
     }),
   );
   return [...new Map(pairs.map((pair) => [pair.title, pair])).values()]
     .toSorted((one, other) => other.bps - one.bps)
     .slice(0, limits.labelsOnMap)
-    .map(({ title, ends, bps }) => ({
+    .map(({ title, vms: pair, ends, bps }) => ({
       kind: "flow",
-      links: [],
+      links: [...linkOf(pair[0], ends[0]), ...linkOf(pair[1], ends[1])],
+      vms: pair,
       ends,
       label: { lines: [`${title}: ${rateText(bps)}`], device: ends[0] },
     }));
@@ -123,9 +140,11 @@ export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly 
   return [...grouped(copies, ({ source }) => source).values()].flatMap((own) =>
     own.map(({ name, source, target, note = "" }, at): Highlight => {
       const text = own.length === 1 ? `${name} → ${target} ${note}` : `${own.length} VMs migrate from ${source}`;
+      const arrows = possibleCrossings(memoryPath(index, source, target));
       return {
         kind: "copy",
-        links: crossingsOf(memoryPath(index, source, target)).map(({ link }) => link),
+        links: arrows.map(({ link }) => link),
+        arrows,
         ends: [source, target],
         vms: [name],
         ...(at === 0 && { label: { lines: [text.trim()], device: source } }),
@@ -134,21 +153,11 @@ export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly 
   );
 }
 
-export function fullLinks(links: Iterable<LinkOnMap>): readonly Highlight[] {
-  return [...links]
-    .flatMap(({ id, a, aToB, bToA }) => {
-      const { ratio, bps } = (aToB.ratio ?? 0) > (bToA.ratio ?? 0) ? aToB : bToA;
-      return ratio === null || bps === null || bandOf(ratio) === "low" ? [] : [{ id, a, ratio, bps }];
-    })
-    .toSorted((one, other) => other.ratio - one.ratio)
+export const fullLinks = (index: FabricIndex, links: Iterable<LinkOnMap>): readonly Highlight[] =>
+  busyLinks(links)
     .slice(0, limits.labelsOnMap)
-    .map(({ id, a, ratio, bps }) => ({
-      kind: "full",
-      links: [id],
-      label: {
-        lines: [`Link ${percent(ratio)} full`, `${rateText(bps)} of ${rateText(bps / ratio)}`],
-        link: id,
-        device: a,
-      },
-    }));
-}
+    .map(({ link, from, to, ratio, hasMigration }) => {
+      const isUplink = [from, to].some((device) => index.device(device)?.kind === "host");
+      const label = { lines: [`${isUplink ? "Uplink" : "Link"} ${percent(ratio)} full`], link, device: from };
+      return { kind: "full", links: [link], arrows: hasMigration ? [] : [{ link, from }], label };
+    });

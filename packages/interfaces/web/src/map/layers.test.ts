@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { indexFabric, parseFabricDocument } from "@trunkline/fabric";
+import { indexFabric, parseFabricDocument, linksOnMap } from "@trunkline/fabric";
 import { endpointNamed, gatewayMarks, pathMarks, vlanMarks, whyNoEnd } from "./layers.ts";
-import { linksOnMap } from "./link-figures.ts";
 
 const text = `
 defaults: { capacity: 1G, latency: 20us }

@@ -1,10 +1,17 @@
 /** Marks for the layers of the map: links that carry a VLAN, gateways that hosts use, and the path of a flow. */
-import { flowImpact, flowPath, gatewayChoice, hopLines, indexFabric, vlanReport } from "@trunkline/fabric";
+import {
+  flowImpact,
+  flowPath,
+  gatewayChoice,
+  hopLines,
+  indexFabric,
+  vlanReport,
+  possibleCrossings,
+} from "@trunkline/fabric";
 import type { FabricIndex, Flow, FlowPath, PlannedMove, Placement } from "@trunkline/fabric";
 import { carriageOf, lackingPorts } from "../network/vlan-carriage.ts";
 import type { Carriage } from "../network/vlan-carriage.ts";
 import { linkNames } from "../network/link-names.ts";
-import { crossingsOf } from "./link-figures.ts";
 
 export type LinkMark = Carriage | "before" | "after" | "both" | "elsewhere";
 
@@ -140,7 +147,7 @@ export function pathMarks(
 
 function marksOf(before: FlowPath, after?: FlowPath): ReadonlyMap<string, LinkMark> {
   const linksOf = (path: FlowPath): readonly string[] =>
-    [path.forward, path.reverse].flatMap((flowPath) => crossingsOf(flowPath).map(({ link }) => link));
+    [path.forward, path.reverse].flatMap((flowPath) => possibleCrossings(flowPath).map(({ link }) => link));
   const marks = new Map<string, LinkMark>(linksOf(before).map((link) => [link, "before"]));
   for (const link of after === undefined ? [] : linksOf(after))
     marks.set(link, marks.get(link) === undefined || marks.get(link) === "after" ? "after" : "both");

@@ -10,7 +10,7 @@ import { arrowOf, pointOn } from "./geometry.ts";
 import type { Line } from "./geometry.ts";
 import { markTexts } from "./layers.ts";
 import type { LinkMark } from "./layers.ts";
-import type { OneDirection } from "./link-figures.ts";
+import type { OneDirection } from "@trunkline/fabric";
 import { useLayerMarks } from "./map-view.ts";
 import { useTopology } from "./topology-data.ts";
 

@@ -1,6 +1,6 @@
 /** The map of the Overview with its layers, its replay, and the same data as lists. */
 import { Alert, ToggleGroup, ToggleGroupItem, Button } from "@patternfly/react-core";
-import type { FabricIndex, TrombonePath } from "@trunkline/fabric";
+import type { FabricIndex, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { unreadSwitches } from "@trunkline/model";
 import { useMemo } from "react";
 import { percent, plural, megabits } from "../show/units.ts";
@@ -12,8 +12,6 @@ import { TopologyContext, useTopology } from "./topology-data.ts";
 import type { TopologyData } from "./topology-data.ts";
 import { TopologyMap } from "./topology-map.tsx";
 import { markTexts } from "./layers.ts";
-import { hasFlows, measuredLinks } from "./link-figures.ts";
-import type { LinkOnMap } from "./link-figures.ts";
 import { useNow } from "../show/now.ts";
 import { moment } from "../show/time.ts";
 import { neighbourMove, spanOf } from "./replay.ts";
@@ -28,7 +26,7 @@ import { sortLinks } from "./sort-links.ts";
 import { copiedRatio } from "../frame/copied-ratio.ts";
 import { useLive } from "../live/live-provider.tsx";
 import { phaseTexts } from "../moves/outcome-label.tsx";
-import { EmphasisContext } from "./highlight-layer.tsx";
+import { EmphasisContext, HighlightLegend } from "./highlight-layer.tsx";
 import { copiesOf, fullLinks, measuredFlows, missingNetworks, tromboneOf } from "./highlights.ts";
 import type { Highlight } from "./highlights.ts";
 import { useAnswer } from "../data/use-answer.ts";
@@ -93,7 +91,6 @@ const marks = {
 } as const;
 
 function Legend({ layer, data: { index } }: { readonly layer: LayerName; readonly data: TopologyData }) {
-  if (layer === "now") return null;
   if (layer !== "load") {
     return (
       <ul className="tl-legend" aria-label="Legend">
@@ -124,8 +121,9 @@ function Legend({ layer, data: { index } }: { readonly layer: LayerName; readonl
 }
 
 function sourceText(index: FabricIndex): string {
-  const [all, measured] = [index.fabric.links.length, measuredLinks(index)];
-  const others = hasFlows(index) ? "estimated from the flows" : "estimated from the traffic of VMs";
+  const { links, flows } = index.fabric;
+  const [all, measured] = [links.length, links.filter((link) => link.measured !== undefined).length];
+  const others = flows.length > 0 ? "estimated from the flows" : "estimated from the traffic of VMs";
   if (measured === 0) return `Link loads ${others}`;
   return measured === all
     ? "Link loads measured at the ports"
@@ -154,7 +152,7 @@ function useHighlights(data: TopologyData, trombones: readonly TrombonePath[]): 
     () => [
       ...missingNetworks(index, isNow ? matrix : undefined),
       ...trombones.map((one) => tromboneOf(index, one, placement)),
-      ...(index.device(unreadSwitches) === undefined ? [] : measuredFlows(index, placement)),
+      ...(index.device(unreadSwitches) === undefined ? [] : measuredFlows(index, placement, matrix)),
     ],
     [index, matrix, placement, trombones, isNow],
   );
@@ -167,7 +165,7 @@ function useHighlights(data: TopologyData, trombones: readonly TrombonePath[]): 
     const copies = copiesOf(index, running);
     // Bands would hide the figures of the other layers.
     return isSummary
-      ? [...copies, ...lasting, ...fullLinks(links.values())]
+      ? [...copies, ...lasting, ...fullLinks(index, links.values())]
       : copies.map((copy) => ({ ...copy, links: [] }));
   }, [index, moves, live, lasting, links, isSummary, isNow]);
 }
@@ -198,7 +196,7 @@ export function LiveMap({ data, view, trombones, selected }: LiveMapProps) {
             isInline
             isPlain
             variant="info"
-            title="No links known. Describe the network in a fabric document (trunkline fabric import creates one)."
+            title="No link is known. Add your switches under Network, or turn on measured traffic."
           />
         )}
         <LayerBar data={data} view={view}>
@@ -221,7 +219,11 @@ export function LiveMap({ data, view, trombones, selected }: LiveMapProps) {
                 <TopologyMap />
               </EmphasisContext>
             )}
-            <Legend layer={view.layer} data={data} />
+            {view.layer === "now" ? (
+              !isList && <HighlightLegend highlights={highlights} />
+            ) : (
+              <Legend layer={view.layer} data={data} />
+            )}
           </div>
           {at !== "" && <DevicePanel name={at} close={() => view.set({ at: "" })} />}
         </div>

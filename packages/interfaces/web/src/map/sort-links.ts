@@ -1,4 +1,4 @@
-import type { LinkOnMap } from "./link-figures.ts";
+import type { LinkOnMap } from "@trunkline/fabric";
 
 export interface LinkSorting {
   /** `load`: the direction with the higher load. */

@@ -1,7 +1,7 @@
 import { createContext, useContext, useMemo } from "react";
 import type { AnswerOf } from "@trunkline/api";
-import { indexFabric, withTraffic } from "@trunkline/fabric";
-import type { FabricIndex, Placement } from "@trunkline/fabric";
+import { indexFabric, withTraffic, linksOnMap, streamsOf } from "@trunkline/fabric";
+import type { FabricIndex, Placement, LinkOnMap } from "@trunkline/fabric";
 import { assert } from "@trunkline/model";
 import type { HostObservation, NetworkMatrix, VmObservation } from "@trunkline/model";
 import type { Answer } from "../data/use-answer.ts";
@@ -11,8 +11,6 @@ import { useIsNarrow } from "../show/narrow.ts";
 import { drawingOf } from "./drawing.ts";
 import type { Drawing, DrawingOptions } from "./drawing.ts";
 import type { MapLayout } from "./layout.ts";
-import { linksOnMap } from "./link-figures.ts";
-import type { LinkOnMap } from "./link-figures.ts";
 import { stateAt } from "./replay.ts";
 import type { MoveNow } from "./replay.ts";
 
@@ -86,14 +84,7 @@ export function useTopologyData(
   const { moves } = shown;
   const links = useMemo(() => {
     if (index === undefined) return new Map<string, LinkOnMap>();
-    const streams = moves.flatMap(({ request: { source, target }, progress }) =>
-      progress?.rateBps === undefined ? [] : [{ source, target, rateBps: progress.rateBps }],
-    );
-    const found = linksOnMap(index, {
-      placement,
-      streams,
-      isNow: time === undefined,
-    });
+    const found = linksOnMap(index, { placement, streams: streamsOf(moves), isNow: time === undefined });
     return new Map(found.map((link) => [link.id, link]));
   }, [index, placement, moves, time]);
   if (index === undefined || drawing === undefined || fabric.data === undefined) return { fabric };

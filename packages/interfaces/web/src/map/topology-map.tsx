@@ -99,7 +99,7 @@ export function TopologyMap(props: MapProps) {
 }
 
 /** Room around the devices, for labels and curves. */
-const margin = { x: 12, y: 44 } as const;
+const margin = { around: 12, below: 64, belowSite: 20, belowDense: 110 } as const;
 
 function Canvas({ isPicture = false }: MapProps) {
   const { drawing, layout } = useTopology();
@@ -131,8 +131,9 @@ function Canvas({ isPicture = false }: MapProps) {
   const near =
     layout.devices.length > limits.hostsZoomedOut ? layout.devices.filter(({ name }) => selected.includes(name)) : [];
   const box = boundsOf(near.length > 0 ? { devices: near, racks: [], sites: [] } : layout);
-  const { x, y } = centre(box);
-  const [width, height] = [box.width + 2 * margin.x, box.height + 2 * (layout.sites.length > 0 ? margin.x : margin.y)];
+  const below = drawing.isDense ? margin.belowDense : layout.sites.length > 0 ? margin.belowSite : margin.below;
+  const { x, y } = centre({ ...box, height: box.height + below });
+  const [width, height] = [box.width + 2 * margin.around, box.height + 2 * margin.around + below];
   const frameWidth = useStore((state) => (state.panZoom === null ? 0 : state.width));
   const frameHeight = useStore((state) => state.height);
   useEffect(() => {
@@ -200,8 +201,8 @@ function Canvas({ isPicture = false }: MapProps) {
         proOptions={{ hideAttribution: true }}
       >
         <HighlightLayer lines={lines} places={linkEnds} />
-        {!isPicture && !isNarrow && <Controls showInteractive={false} position="top-right" />}
       </ReactFlow>
+      {!isPicture && !isNarrow && <Controls showInteractive={false} orientation="horizontal" />}
     </div>
   );
 }

@@ -1,4 +1,4 @@
-import type { NetworkFact, Severity } from "@trunkline/model";
+import type { NetworkAnswer, Severity } from "@trunkline/model";
 import { withLinkNames } from "../show/short-text.ts";
 import "./fact-tiles.css";
 
@@ -22,7 +22,7 @@ export function Signed({ severity, children }: { readonly severity: Severity; re
   );
 }
 
-export function FactTiles({ facts }: { readonly facts: readonly NetworkFact[] }) {
+export function FactTiles({ facts }: { readonly facts: readonly NetworkAnswer[] }) {
   return (
     <dl className="tl-tiles">
       {facts.map(({ title, severity, figure, detail, step }) => (

@@ -1,11 +1,12 @@
 /** Effects of several migrations on the network. */
-import type { CheckResult, PlannedLink } from "@trunkline/model";
+import type { CheckResult, NetworkAnswer, PlannedLink } from "@trunkline/model";
 import { LoadBar } from "../controls/load-bar.tsx";
 import { Panel } from "../controls/panel.tsx";
 import { limits } from "../limits.ts";
 import { plural, speed } from "../show/units.ts";
 import { DataTable } from "../table/data-table.tsx";
 import type { Column } from "../table/data-table.tsx";
+import { FactTiles } from "./fact-tiles.tsx";
 import { NetworkWarnings } from "./network-warnings.tsx";
 import "./plan-network.css";
 import { rateText } from "@trunkline/model";
@@ -14,15 +15,17 @@ import { PlanPicture } from "../map/plan-picture.tsx";
 
 export interface PlanNetworkProps {
   readonly links: readonly PlannedLink[] | undefined;
+  readonly facts: readonly NetworkAnswer[] | undefined;
   readonly moves: readonly Copy[];
   readonly checks: readonly CheckResult[];
 }
 
-export function PlanNetwork({ moves, links = [], checks }: PlanNetworkProps) {
+export function PlanNetwork({ moves, facts = [], links = [], checks }: PlanNetworkProps) {
   const shown = links.slice(0, limits.linksPerPlan);
   return (
     <>
       <Panel title="Network" isWide>
+        {facts.length > 0 && <FactTiles facts={facts} />}
         <PlanPicture moves={moves} />
       </Panel>
       <Panel title="Link load" beside={links.length > 0 && "prediction; during: the peak"} isWide>

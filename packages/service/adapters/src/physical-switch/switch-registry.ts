@@ -97,7 +97,7 @@ export class SwitchRegistry {
         "switch.refused",
         `the login of switch ${name} cannot be decrypted, because the key in the state folder has changed`,
         {
-          hint: `Enter the login again with: ${commandLine`trunkline switch remove ${name}`}, then ${commandLine`trunkline switch add ${name}`}`,
+          hint: `Enter the login again with: ${commandLine`trunkline network switch remove ${name}`}, then ${commandLine`trunkline network switch add ${name}`}`,
           cause,
         },
       );

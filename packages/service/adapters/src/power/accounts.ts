@@ -50,7 +50,7 @@ export class PowerAccounts {
     const entry = Object.hasOwn(accounts, name) ? accounts[name] : undefined;
     if (entry === undefined) {
       throw new TrunklineError("power.refused", `there is no power account "${name}"`, {
-        hint: `Add it with: ${commandLine`trunkline power-account set ${name} --user USER`}`,
+        hint: `Add it with: ${commandLine`trunkline host power account set ${name} --user USER`}`,
       });
     }
     try {
@@ -61,7 +61,7 @@ export class PowerAccounts {
         "power.refused",
         `the power account "${name}" cannot be decrypted, because the key in the state folder has changed`,
         {
-          hint: `Enter the password again with: ${commandLine`trunkline power-account set ${name} --user ${entry.user}`}`,
+          hint: `Enter the password again with: ${commandLine`trunkline host power account set ${name} --user ${entry.user}`}`,
           cause,
         },
       );

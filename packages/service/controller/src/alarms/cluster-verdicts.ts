@@ -1,4 +1,6 @@
 /** Collects the verdicts from the sources that the alarms use. */
+import { trafficProblems, withTrafficWarning } from "@trunkline/fabric";
+import type { FabricIndex, TrafficProblem } from "@trunkline/fabric";
 import { failoverVerdicts } from "@trunkline/model";
 import type { ClusterVerdict } from "@trunkline/model";
 import type { ControlPlane, VerdictPlane } from "../plane/control-plane.ts";
@@ -7,6 +9,7 @@ type Plane = Pick<ControlPlane, "cluster" | "fabric" | "failover" | "updates">;
 
 export class ClusterVerdicts implements VerdictPlane {
   readonly #plane: Plane;
+  #traffic: { readonly index: FabricIndex; readonly problems: readonly TrafficProblem[] } | undefined;
 
   constructor(plane: Plane) {
     this.#plane = plane;
@@ -14,7 +17,12 @@ export class ClusterVerdicts implements VerdictPlane {
 
   async list(): Promise<readonly ClusterVerdict[]> {
     const { cluster, fabric, failover, updates } = this.#plane;
-    const network: ClusterVerdict = { subject: "network", ...(await fabric.health()).verdict };
+    const { verdict, index } = await fabric.health();
+    if (index !== this.#traffic?.index) this.#traffic = index && { index, problems: trafficProblems(index) };
+    const network: ClusterVerdict = {
+      subject: "network",
+      ...withTrafficWarning(verdict, this.#traffic?.problems ?? []),
+    };
     const { hosts } = cluster.snapshot();
     // Managers restart and update their own hosts.
     if (hosts.length > 0 && hosts.every(({ manager }) => manager !== undefined)) return [network];

@@ -265,7 +265,7 @@ it("raises alarms for leases that protect nothing, for a missing reserve, and fo
   expect(idsWith("off")).toEqual([]);
 });
 
-it("a failover is one alarm, and a restarted VM counts as unprotected only after a minute", () => {
+it("each restarted VM has its own alarm, and counts as unprotected only after a minute", () => {
   const common = { from: "kvm1", target: "kvm2", phase: "running", since: "2026-01-02T00:00:00Z", tries: [] };
   const restarts = [
     { ...common, vm, name: "app1" },
@@ -275,7 +275,8 @@ it("a failover is one alarm, and a restarted VM counts as unprotected only after
   const failover = { automation: "automatic", unprotected, verdict: { state: "bad", summary: "no room" } } as const;
   const at = (takenAt: string) => alarmTexts({ restarts, failover, snapshot: { ...snapshot, takenAt } });
   expect(at("2026-01-02T00:00:10Z")).toEqual([
-    "warning vm-restarted: failover of kvm1: 2 of 2 VMs restarted on other hosts",
+    "warning vm-restarted: app1 was restarted on kvm2",
+    "warning vm-restarted: app2 was restarted on kvm2",
   ]);
-  expect(at("2026-01-02T00:01:10Z")).toHaveLength(3);
+  expect(at("2026-01-02T00:01:10Z")).toHaveLength(4);
 });

@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, grouped, listText, noFindings } from "@trunkline/model";
+import { commandLine, listText, noFindings } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -107,7 +107,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
     ...late,
-    ...[...grouped(restarts, ({ from }) => from)].flatMap(([host, own]) => failoverOf(host, own)),
+    ...restarts.flatMap(restartedElsewhere),
     ...(sources.lostAutostarts ?? []).map(lostAutostart),
     ...sources.secondDefinitions.map((second) => definedTwice(second, snapshot)),
     ...silentHosts(sources),
@@ -430,24 +430,11 @@ function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untit
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", ...about }];
 }
 
-/** One alarm for all restarts after the failure of a host. A VM that does not restart has an alarm of its own. */
-function failoverOf(host: HostName, restarts: readonly VmRestart[]): readonly Untitled[] {
-  const done = restarts.filter(
-    ({ phase, target }) => phase === "running" && typeof target === "string" && target !== host,
-  );
-  const [since] = done.map((restart) => restart.since).toSorted();
-  if (since === undefined) return [];
-  const steps = restarts.map(({ name, phase, target }) =>
-    phase === "running" ? `${name} was restarted on ${target ?? host}` : `${name} does not run yet`,
-  );
-  const title = `failover of ${host}: ${done.length} of ${vmsText(restarts.length)} restarted on other hosts`;
-  const about = {
-    since,
-    host,
-    vms: restarts.map(({ name }) => name),
-    ...(restarts.length === 1 && { vm: done[0]?.vm }),
-  };
-  return [{ ...warning("vm-restarted", host), title, why: steps.join("; "), ...about }];
+function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart): readonly Untitled[] {
+  if (phase !== "running" || typeof target !== "string" || target === from) return [];
+  const title = `${name} was restarted on ${target}`;
+  const about = { since, vm, host: target, failedHost: from };
+  return [{ ...warning("vm-restarted", vm), title, why: `its host ${from} failed`, ...about }];
 }
 
 const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({
@@ -504,7 +491,8 @@ const networkFault = ({ rule, subjects, message, advice, fix }: Finding): Untitl
   ...critical("network-fault", `${rule} ${subjects.join(" ")}`),
   title: message,
   why:
-    advice ?? (fix === undefined ? `reported by the check ${rule}` : "show a fix with: trunkline fabric fix --dry-run"),
+    advice ??
+    (fix === undefined ? `reported by the check ${rule}` : "show a fix with: trunkline network fix --dry-run"),
   since: null,
   ...(fix === undefined ? {} : { hasFix: true }),
 });

@@ -62,7 +62,7 @@ export class Slowdowns implements SlowdownPlane {
       { cause: "disk-latency", title: "Disk latency", ...disks },
       { cause: "cpu-use", title: "vCPU use", ...share(vm.cpuUsedRatio, limits.busyRatio, "busy") },
       { cause: "host-load", title: "Host load", ...hostLoad(host) },
-      { cause: "detour", title: "Gateway detour", ...detour(index, vm) },
+      { cause: "detour", title: "Trombone", ...detour(index, vm) },
     ];
     return order.flatMap((state) => causes.filter((cause) => cause.state === state));
   }

@@ -74,7 +74,7 @@ type Request = Pick<
  */
 export function batchOf(
   { onFailure, options }: BatchSpec,
-  { steps, blocked, stays, predictedMs }: BatchPlan,
+  { steps, blocked, stays, predictedMs, facts }: BatchPlan,
   placed: readonly PlacedSpec[],
   request: Request,
 ): Batch {
@@ -105,5 +105,5 @@ export function batchOf(
   const all = [...planned, ...others];
   const isOver = planned.length === 0;
   const state = !isOver ? "running" : blocked.length === 0 ? "completed" : "failed";
-  return { ...request, onFailure, options, state, calledOff: null, predictedMs, steps: all };
+  return { ...request, onFailure, options, state, calledOff: null, predictedMs, facts, steps: all };
 }

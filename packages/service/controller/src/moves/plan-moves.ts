@@ -1,8 +1,8 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
 import { budgetPaths } from "@trunkline/fabric";
-import { batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
+import { addedBetweenSitesBps, batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
 import type { ScheduledMove } from "@trunkline/migration";
-import { holdsMemory, networkOf, unknownsOf } from "@trunkline/model";
+import { holdsMemory, networkOf, planFacts, unknownsOf } from "@trunkline/model";
 import type { BatchPlan, MoveOptions, MoveOrigin } from "@trunkline/model";
 import type { BatchInput, PlacementQuestion } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
@@ -19,12 +19,12 @@ export interface Planner<Plan> {
   readonly movesOf: (plan: Plan) => readonly ScheduledMove[];
 }
 
-export async function planMoves<Plan>(
+export async function planMoves<Plan extends Pick<BatchPlan, "blocked" | "predictedMs">>(
   context: VerdictOptions & Pick<PlanInput, "arrivals">,
   { options, origin }: { readonly options: MoveOptions; readonly origin: MoveOrigin },
   { questions, plan: planOf, movesOf }: Planner<Plan>,
   signal: AbortSignal,
-): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links">> {
+): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links" | "facts">> {
   const { world, snapshot, arrivals } = context;
   const verdicts = moveVerdicts(context, options, origin);
   const pathOf = budgetPaths(networkOf(snapshot), world.knowledge.fabric);
@@ -45,5 +45,14 @@ export async function planMoves<Plan>(
         moves.map((move) => ({ ...move, source: sources.get(move.vm) })),
       )
     : undefined;
-  return { ...plan, network, links, unknowns: unknownsOf(judged) };
+  const facts =
+    links &&
+    planFacts({
+      ...plan,
+      network,
+      links,
+      moves: moves.map((move) => ({ checks: [], ...verdicts.of(move.vm, move.target), ...move })),
+      addedBps: addedBetweenSitesBps(fabric, links),
+    });
+  return { ...plan, network, links, facts, unknowns: unknownsOf(judged) };
 }

@@ -174,7 +174,7 @@ export function moveVerdicts(
     const start = await judgeVm({ ...context, planView }, { purpose: "start", vm, target }, noCopy, signal);
     const afterShutDown = withoutPlanned(start.checks);
     return evacuation.shutDown.has(vm.id) && !isBlocked(afterShutDown)
-      ? { checks: afterShutDown, predicted: verdict.predicted, shutsDown: true }
+      ? { checks: afterShutDown, predicted: verdict.predicted, network: verdict.network, shutsDown: true }
       : { ...verdict, checks, afterShutDown };
   };
   return new Verdicts(context, judge, known);
@@ -193,7 +193,7 @@ async function withSharedPlaces(
   context: VerdictOptions,
   vm: VmObservation,
   target: HostName,
-  { checks, predicted }: MoveVerdict,
+  { checks, predicted, network }: MoveVerdict,
   signal: AbortSignal,
 ): Promise<MoveVerdict | undefined> {
   if (context.evacuation === undefined || context.evacuation.keepsDisks.has(vm.id)) return undefined;
@@ -205,6 +205,7 @@ async function withSharedPlaces(
     checks: checks.filter((check) => !blocks.includes(check)),
     predicted: { ...predicted, totalMs: predicted.totalMs + places.totalMs },
     diskMoves: places.diskMoves,
+    network,
   };
 }
 
@@ -256,13 +257,15 @@ async function judgePlanned(
     ? judgeMove({ ...context, world, store }, request, observed, signal)
     : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
+  // The automation keeps many verdicts, and shows none of them.
+  const network = origin === "operator" || origin === "evacuation" ? judged.network : undefined;
   const disks = request.copyStorage === undefined ? undefined : judged.request.plan?.disks;
   const managed = judged.request.manager?.disks;
   const copiedDiskBytes =
     disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0) ?? (managed && copiedBytes(managed));
-  if (blockedForMs === undefined || context.waits !== true) return { checks, predicted, copiedDiskBytes };
+  if (blockedForMs === undefined || context.waits !== true) return { checks, predicted, copiedDiskBytes, network };
   const postponed = checks.map((check) => (isBlocked([check]) ? { ...check, severity: "warn" as const } : check));
-  return { checks: postponed, predicted, copiedDiskBytes };
+  return { checks: postponed, predicted, copiedDiskBytes, network };
 }
 
 async function refusalAsBlock(work: Promise<MoveVerdict>, target: HostName, signal: AbortSignal): Promise<MoveVerdict> {

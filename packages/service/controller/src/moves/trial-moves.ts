@@ -25,7 +25,8 @@ export async function checkTrial(
 ): Promise<readonly CheckResult[]> {
   if (!isNetworkUnproven(facts, world.knowledge)) return [];
   const [vm, target] = [facts.vm, hostName(facts.target)];
-  const fix = "install tcpdump and allow sudo on both hosts, or let Trunkline read the switches: trunkline switch add";
+  const fix =
+    "install tcpdump and allow sudo on both hosts, or let Trunkline read the switches: trunkline network switch add";
   const about = { rule: "network-trial", subject: target, fix } as const;
   const doubt = `nothing proves that the network of ${vm.name} reaches ${target}`;
   const refusal = (why: string): readonly CheckResult[] => [

@@ -22,7 +22,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
     return {
       verdict:
         isPartial === true && verdict.state !== "bad" && silent.size === 0
-          ? notChecked("the hosts of a large cluster are checked only on request: trunkline fabric check")
+          ? notChecked("the hosts of a large cluster are checked only on request: trunkline network check")
           : verdict,
       findings: checkFabric(index),
       matrix,

@@ -20,7 +20,7 @@ export async function linkHistory(
   const found = plane.cluster.snapshot().links?.find(({ a, b }) => endName(a) === port || endName(b) === port);
   if (found === undefined)
     throw new TrunklineError("fabric.unknown", `no working link ends at ${port}`, {
-      hint: "Write DEVICE/PORT. This lists the links: trunkline fabric load --all --verbose",
+      hint: "Write DEVICE/PORT. This lists the links: trunkline network load --all --verbose",
     });
   const link = linkId(found);
   const [near, far] = endName(found.a) === port ? [found.a, found.b] : [found.b, found.a];

@@ -52,7 +52,7 @@ export function knownProblemsOfTarget(
       // Without a third host, the fault may be on the side of the failed source.
       const severity = there.isCertain === true || facts.sourceHost.known ? "block" : "warn";
       const message = heldText(`${label} does not reach ${target}: ${there.message}`, there.testedAt);
-      const fix = `${there.fix ?? "repair the network"}; then test again: trunkline fabric check`;
+      const fix = `${there.fix ?? "repair the network"}; then test again: trunkline network check`;
       return [{ rule: "vlan-heard", severity, subject: `${vm.name}/${nic.mac}`, message, fix }];
     }),
   );

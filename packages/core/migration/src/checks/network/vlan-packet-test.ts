@@ -59,7 +59,7 @@ function afterArrival(facts: MoveFacts, proof: VlanProof): CheckOutcome {
     return {
       severity: "unknown",
       message: `${arrival} in ${network}, which proves nothing about ${untested.join(", ")}`,
-      fix: "check the switch ports, or let Trunkline read them: trunkline switch add",
+      fix: "check the switch ports, or let Trunkline read them: trunkline network switch add",
     };
   const standby = lost.map(({ device }) => device);
   if (standby.length > 0)

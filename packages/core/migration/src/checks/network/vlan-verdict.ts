@@ -37,7 +37,7 @@ function comparedWithConfiguration(
     return [
       {
         ...result,
-        fix: `the ports allow the VLAN according to their description, so check the cables, spanning tree and filters between ${facts.source} and ${facts.target}: trunkline fabric diff`,
+        fix: `the ports allow the VLAN according to their description, so check the cables, spanning tree and filters between ${facts.source} and ${facts.target}: trunkline network diff`,
       },
     ];
   if (result.severity !== "unknown") return [result];
@@ -61,7 +61,7 @@ export function comparedWithPackets(facts: MoveFacts, result: CheckResult): read
         ...result,
         severity: "warn",
         message: `${result.message}. But packets of ${vm.name} arrive at ${target}: the description of ${result.subject} is wrong, or the same peers are already cut off`,
-        fix: `compare the description of ${result.subject} with the switch: trunkline fabric diff`,
+        fix: `compare the description of ${result.subject} with the switch: trunkline network diff`,
       },
     ];
   }
@@ -74,7 +74,7 @@ export function comparedWithPackets(facts: MoveFacts, result: CheckResult): read
         ...result,
         severity: "warn",
         message: `the description says: ${result.message}. But no packet of ${vm.name} arrives at ${target}, so the description may be wrong`,
-        fix: "compare the description with the switches: trunkline fabric diff",
+        fix: "compare the description with the switches: trunkline network diff",
       },
     ];
   return [result];

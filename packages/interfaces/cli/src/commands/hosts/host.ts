@@ -40,6 +40,8 @@ import { objectAlarms, withAlarms } from "../../access/object-alarms.ts";
 import { paragraphs } from "../../output/lines.ts";
 import type { Lines } from "../../output/lines.ts";
 import { addSetCommand, nameLines, readNames } from "./host-set.ts";
+import { addPowerAccountCommands } from "./power-account.ts";
+import { addPowerControlCommands } from "./power-control.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -77,6 +79,7 @@ export function addHostCommands(program: Command): void {
   addBaselineCommand(host);
   addMaintenanceCommands(host);
   addQuarantineCommands(host);
+  addPowerAccountCommands(addPowerControlCommands(host, "power"), "account");
   addStandbyCommands(host);
   addConfirmOffCommand(host);
   addUpdateCommands(host);

@@ -1,24 +1,21 @@
 /**
- * `trunkline power-account …`: writes logins for management controllers directly to the state folder, so that passwords
+ * `trunkline host power account …`: writes logins for management controllers directly to the state folder, so that passwords
  * do not cross the network. A running controller reads the file whenever it needs a login.
  */
 import type { Command } from "commander";
-import { PowerAccounts } from "@trunkline/adapters";
 import { TrunklineError, tableLines } from "@trunkline/model";
 import { readPassword } from "../../access/read-password.ts";
 import { stateFolder } from "../../context.ts";
 import type { GlobalOptions } from "../../context.ts";
 import { printJson, printText } from "../../output/print.ts";
 
-export function addPowerAccountCommands(program: Command): void {
-  const account = program
-    .command("power-account")
-    .description("logins for the power controls of hosts, stored encrypted");
+export function addPowerAccountCommands(parent: Command, groupName = "power-account"): void {
+  const account = parent.command(groupName).description("logins for the power controls of hosts, stored encrypted");
   account
     .command("list")
     .description("list names and users, without passwords")
-    .action((_: unknown, command: Command) => {
-      list(command.optsWithGlobals<GlobalOptions>());
+    .action(async (_: unknown, command: Command) => {
+      await list(command.optsWithGlobals<GlobalOptions>());
     });
   account
     .command("set")
@@ -32,15 +29,18 @@ export function addPowerAccountCommands(program: Command): void {
     .command("remove")
     .argument("<power-account>", "name of the login")
     .description("remove a login; hosts that need it can no longer be powered on or off")
-    .action((name: string, _: unknown, command: Command) => {
-      remove(name, command.optsWithGlobals<GlobalOptions>());
+    .action(async (name: string, _: unknown, command: Command) => {
+      await remove(name, command.optsWithGlobals<GlobalOptions>());
     });
 }
 
-const accountsOf = (options: GlobalOptions): PowerAccounts => new PowerAccounts(stateFolder(options));
+async function accountsOf(options: GlobalOptions) {
+  const { PowerAccounts } = await import("../../access/power-accounts.ts");
+  return new PowerAccounts(stateFolder(options));
+}
 
-function list(options: GlobalOptions): void {
-  const accounts = accountsOf(options).list();
+async function list(options: GlobalOptions): Promise<void> {
+  const accounts = (await accountsOf(options)).list();
   if (options.json === true) printJson({ accounts });
   else
     printText(
@@ -53,16 +53,16 @@ function list(options: GlobalOptions): void {
 
 async function set(name: string, options: GlobalOptions & { readonly user: string }): Promise<void> {
   const { user } = options;
-  const password = await readPassword("trunkline power-account set NAME --user USER < password-file");
-  accountsOf(options).set(name, { user, password });
+  const password = await readPassword("trunkline host power account set NAME --user USER < password-file");
+  (await accountsOf(options)).set(name, { user, password });
   if (options.json === true) printJson({ account: { name, user } });
   else printText(`power account ${name} was saved for the user ${user}`);
 }
 
-function remove(name: string, options: GlobalOptions): void {
-  if (!accountsOf(options).remove(name)) {
+async function remove(name: string, options: GlobalOptions): Promise<void> {
+  if (!(await accountsOf(options)).remove(name)) {
     throw new TrunklineError("account.unknown", `there is no power account "${name}"`, {
-      hint: "List them with: trunkline power-account list",
+      hint: "List them with: trunkline host power account list",
     });
   }
   if (options.json === true) printJson({ removed: name });

@@ -15,8 +15,9 @@ type AddOptions = GlobalOptions &
 
 const methods = ["redfish", "ipmi", "wake-on-lan"] as const;
 
-export function addPowerControlCommands(program: Command): void {
-  const control = program.command("power-control").description("how hosts are turned on and off");
+/** @param parent the command `host`, or the program for the older name. */
+export function addPowerControlCommands(parent: Command, groupName = "power-control"): Command {
+  const control = parent.command(groupName).description("how hosts are turned on and off");
   control
     .command("list")
     .description("list the power controls of all hosts")
@@ -56,6 +57,7 @@ export function addPowerControlCommands(program: Command): void {
     .action(async (name: string, method: string, _: unknown, command: Command) => {
       await remove(name, method, command.optsWithGlobals<GlobalOptions>());
     });
+  return control;
 }
 
 async function list(options: GlobalOptions): Promise<void> {
@@ -106,7 +108,7 @@ async function controlOf({
   if (mac !== undefined || user === undefined) throw usage;
   const login = {
     user,
-    password: await readPassword("trunkline power-control add HOST --redfish URL --user USER < password-file"),
+    password: await readPassword("trunkline host power add HOST --redfish URL --user USER < password-file"),
   };
   if (url !== undefined) return { method: "redfish", url, fingerprint, ...login } as const;
   return {

@@ -5,6 +5,9 @@ import {
   withTraffic,
   indexFabric,
   networkVerdict,
+  trafficIndex,
+  trafficProblems,
+  withTrafficWarning,
   placementOf,
   sprawlReport,
   writeFabricDocument,
@@ -37,6 +40,7 @@ import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
 import { writeDocument } from "../../fabric/write-document.ts";
 import { addFabricTrafficCommands } from "./fabric-traffic.ts";
+import { addSwitchCommands } from "./switch.ts";
 
 interface CheckOptions extends FabricOptions {
   readonly move?: string;
@@ -107,6 +111,7 @@ export function addFabricCommands(program: Command): void {
       if (options.json === true) printJson(report);
       else printText(sprawlText(report));
     });
+  addSwitchCommands(fabric);
   addFabricVlanCommand(fabric);
   addFabricLoadCommand(fabric);
   addFabricTrafficCommands(fabric);
@@ -164,7 +169,8 @@ async function check(options: CheckOptions): Promise<void> {
     return;
   }
   const findings = findingsOf(fabric, movesOf(options.move, fabric));
-  const verdict = networkVerdict(indexFabric(fabric), gaps);
+  const index = indexFabric(fabric);
+  const verdict = withTrafficWarning(networkVerdict(index, gaps), trafficProblems(trafficIndex(index)));
   const summary = verdictLine("network", verdict);
   if (options.json === true) printJson({ findings, verdict, matrix: gaps.matrix });
   else if (options.move !== undefined) printText([moveFindingLines(findings), "", summary]);
@@ -254,7 +260,7 @@ async function discover(options: GlobalOptions): Promise<void> {
       { title: "FOUND AT", value: ({ at }) => at.map(({ device, port }) => `${device}/${port}`).join(", ") },
     ]),
   );
-  note("add a switch with: trunkline switch add SWITCH --community-file FILE");
+  note("add a switch with: trunkline network switch add SWITCH --community-file FILE");
 }
 
 async function exportFabric(options: ExportOptions): Promise<void> {

@@ -245,6 +245,6 @@ const agentsText = (agents: Status["snmp"]): Lines => [
   "Add the switches with:",
   ...agents.map(
     ({ name, address, communityFile }) =>
-      `  ${commandLine`trunkline switch add ${name} --address ${address} --community-file ${communityFile}`}`,
+      `  ${commandLine`trunkline network switch add ${name} --address ${address} --community-file ${communityFile}`}`,
   ),
 ];

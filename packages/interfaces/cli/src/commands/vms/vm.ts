@@ -129,7 +129,11 @@ async function targets(wanted: string, options: TargetOptions): Promise<void> {
       : targetsOf({ snapshot, arrivals: [], resting: new Map() }, idIn(snapshot));
   if (answer === undefined) throw unknownVm();
   if (options.json === true) printJson(answer);
-  else printText([targetsText(answer), (answer.unknowns ?? []).map((unknown) => unknownsText([unknown]))]);
+  else
+    printText([
+      targetsText(answer, options.verbose),
+      (answer.unknowns ?? []).map((unknown) => unknownsText([unknown])),
+    ]);
 }
 
 async function list(options: GlobalOptions): Promise<void> {

@@ -33,52 +33,52 @@ beforeAll(async () => {
 /** The input of a switch is invisible, so users click its label. */
 const toggle = async (page: Page, name: string): Promise<void> => await page.getByText(name, { exact: true }).click();
 
-test("the switch of DRS shows which migrations start, and changes nothing before the user confirms", async () => {
+test("the switch of balancing shows which migrations start, and changes nothing before the user confirms", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page, faults } = open;
-  const dialog = page.getByRole("dialog", { name: "Balancing (DRS)" });
-  const drs = page.getByRole("switch", { name: "DRS" });
-  await toggle(page, "DRS automation");
+  const dialog = page.getByRole("dialog", { name: "Balancing" });
+  const drs = page.getByRole("switch", { name: "balancing" });
+  await toggle(page, "Automatic balancing");
   await dialog.getByText(/^\d+ migrations start within a minute:/).waitFor();
   await dialog.getByText(/^db-0[12] from grace to /).waitFor();
   await dialog.getByText("Automation is paused.").waitFor();
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Cancel" }).click();
   expect([await settingOf("balance.automation"), await drs.isChecked()]).toEqual(["manual", false]);
-  await toggle(page, "DRS automation");
+  await toggle(page, "Automatic balancing");
   await dialog.getByRole("radio", { name: "Fully automated" }).check();
   await dialog.getByText("trunkline setting set balance.automation full").waitFor();
   await dialog.getByRole("button", { name: "Apply" }).click();
   await page.getByText("Fully automated.").waitFor();
   expect([await settingOf("balance.automation"), await drs.isChecked()]).toEqual(["full", true]);
   await expectAccessible(page);
-  await toggle(page, "DRS automation");
+  await toggle(page, "Automatic balancing");
   await dialog.getByRole("button", { name: "Apply" }).click();
   await expect.poll(async () => await settingOf("balance.automation"), timeout).toBe("manual");
   expect(faults).toEqual([]);
 });
 
-test("HA and DPM explain their levels before they change", async () => {
+test("failover and standby explain their levels before they change", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page } = open;
-  await toggle(page, "HA automation");
-  const ha = page.getByRole("dialog", { name: "Failover (HA)" });
+  await toggle(page, "Automatic failover");
+  const ha = page.getByRole("dialog", { name: "Failover" });
   await ha.getByText("VMs of a failed host stay off.").waitFor();
   await ha.getByText("Nothing, because no host has failed.").waitFor();
   await ha.getByRole("button", { name: "Cancel" }).click();
-  await toggle(page, "DPM automation");
-  const dpm = page.getByRole("dialog", { name: "Standby (DPM)" });
+  await toggle(page, "Automatic standby");
+  const dpm = page.getByRole("dialog", { name: "Standby" });
   await dpm.getByRole("radio", { name: "Automatic" }).check();
   await dpm.getByText("No host changes its power state at the moment.").waitFor();
   await dpm.getByRole("button", { name: "Apply" }).click();
   await expect.poll(async () => await settingOf("power.automation"), timeout).toBe("automatic");
   // The same function on its own page.
   await page.goto("/power");
-  await page.getByText("DPM: Automatic").waitFor();
+  await page.getByText("Standby: Automatic").waitFor();
   await page.getByRole("button", { name: "Change automation" }).click();
   await dpm.getByRole("radio", { name: "Off" }).check();
   await dpm.getByRole("button", { name: "Apply" }).click();
-  await page.getByText("DPM: Off").waitFor();
+  await page.getByText("Standby: Off").waitFor();
   expect(await settingOf("failover.automation")).toBe("manual");
 });
 
@@ -92,8 +92,8 @@ test("viewers see the levels, but cannot change them", async () => {
   await page.getByLabel("Password").fill(body.password);
   await page.keyboard.press("Enter");
   await page.getByText("Requires the admin role").first().waitFor();
-  expect(await page.getByRole("switch", { name: "HA" }).isDisabled()).toBe(true);
-  expect(await page.getByRole("switch", { name: "HA" }).isChecked()).toBe(false);
+  expect(await page.getByRole("switch", { name: "failover" }).isDisabled()).toBe(true);
+  expect(await page.getByRole("switch", { name: "failover" }).isChecked()).toBe(false);
   await page.goto("/high-availability");
   await page.getByText("All VMs restart after confirmation").first().waitFor();
   expect(await page.getByLabel("Host failures to tolerate").isDisabled()).toBe(true);
@@ -170,7 +170,7 @@ test("a violated rule leads to the migration that fixes it, which has priority 1
   expect(await row.getByRole("cell").first().textContent()).toBe("1");
   expect(await row.getByRole("cell").nth(2).textContent()).toMatch(/^[\d.]+ s$/);
   expect(await page.getByText("Rule databases", { exact: true }).count()).toBe(0);
-  await page.getByText("DRS: Manual").waitFor();
+  await page.getByText("Balancing: Manual").waitFor();
   await page.getByText(/^1: 1 migration$/).waitFor();
   expect(faults).toEqual([]);
 });

@@ -27,7 +27,7 @@ export function Page() {
   return (
     <>
       <ScreenHead title="Automation" beside="balancing, failover, standby, rules and resource pools">
-        <ScreenLink to="/settings">All settings</ScreenLink>
+        <ScreenLink to="/settings?show=advanced">All settings</ScreenLink>
       </ScreenHead>
       <Stack>
         <div className="tl-features">
@@ -84,10 +84,10 @@ function FeaturePanel({ feature, link, children }: FeaturePanelProps) {
             variant="link"
             size="sm"
             isInline
-            aria-label={`Change level of ${feature.name}`}
+            aria-label={`Change mode of ${feature.title.toLowerCase()}`}
             onClick={() => choose()}
           >
-            Change level
+            Change mode
           </Button>
         ) : (
           <span className="tl-subtle">{why}</span>

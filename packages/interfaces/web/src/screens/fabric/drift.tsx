@@ -31,7 +31,7 @@ export function Drift() {
             kind="empty"
             title="No fabric document"
             what="Create one from the observations of hosts and switches:"
-            command="trunkline fabric import --help"
+            command="trunkline network import --help"
           />
         ) : (
           <Differences document={document} observations={observations} isComplete={silent.length === 0} />

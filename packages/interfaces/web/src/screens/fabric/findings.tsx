@@ -49,7 +49,7 @@ export function Findings({ index, verdict }: PartProps) {
             Fix critical issues …
           </Button>
         )}
-        <CodeLine text="trunkline fabric fix" />
+        <CodeLine text="trunkline network fix" />
       </div>
       <ul className="tl-findings">
         {findings.map((finding) => (

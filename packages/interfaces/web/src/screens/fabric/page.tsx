@@ -3,7 +3,15 @@ import { Alert, ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { useMemo } from "react";
 import { useSearchParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { indexFabric, networkVerdict, renderChange, sprawlReport } from "@trunkline/fabric";
+import {
+  indexFabric,
+  networkVerdict,
+  renderChange,
+  sprawlReport,
+  trafficIndex,
+  trafficProblems,
+  withTrafficWarning,
+} from "@trunkline/fabric";
 import type { SprawlPort } from "@trunkline/fabric";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
@@ -114,7 +122,11 @@ interface FabricViewProps {
 function FabricView({ answer: { fabric, silent, documentProblem, matrix }, Part }: FabricViewProps) {
   const index = useMemo(() => indexFabric(fabric), [fabric]);
   const unread = silent.map(({ device }) => device);
-  const verdict = networkVerdict(index, { unread, isDocumentIgnored: documentProblem !== null, matrix });
+  const traffic = useMemo(() => trafficProblems(trafficIndex(index)), [index]);
+  const verdict = withTrafficWarning(
+    networkVerdict(index, { unread, isDocumentIgnored: documentProblem !== null, matrix }),
+    traffic,
+  );
   return (
     <>
       {silent.map(({ device, why }) => (

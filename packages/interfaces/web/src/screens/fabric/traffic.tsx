@@ -70,7 +70,7 @@ function Measurement({ isOn, hosts }: TrafficStatus) {
           ]}
         />
       )}
-      <CodeLine text={isOn ? "trunkline fabric traffic" : commandLine`trunkline setting set ${path} true`} />
+      <CodeLine text={isOn ? "trunkline network traffic" : commandLine`trunkline setting set ${path} true`} />
     </Panel>
   );
 }

@@ -34,7 +34,7 @@ export function VlanMatrix({ index }: PartProps) {
         kind="empty"
         title="No links or segments"
         what="Describe them in a fabric document. Create one from the observations of hosts and switches:"
-        command="trunkline fabric import --help"
+        command="trunkline network import --help"
       />
     );
   const left = ids.length - limits.linksPerTable;
@@ -74,7 +74,7 @@ export function VlanMatrix({ index }: PartProps) {
           })),
         ]}
       />
-      {left > 0 && <p className="tl-subtle">{plural(left, "more link")}. trunkline fabric show --json lists all.</p>}
+      {left > 0 && <p className="tl-subtle">{plural(left, "more link")}. trunkline network show --json lists all.</p>}
     </>
   );
 }

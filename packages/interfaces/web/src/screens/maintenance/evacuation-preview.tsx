@@ -70,7 +70,7 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
 }
 
 function Plan({ plan }: { readonly plan: EvacuationPlan }) {
-  const { blocked, waves, stays, predictedMs, network, links, unknowns } = plan;
+  const { blocked, waves, stays, predictedMs, network, links, facts, unknowns } = plan;
   const rows = waves.flatMap((moves, index) => moves.map((move) => ({ ...move, source: plan.host, wave: index + 1 })));
   if (rows.length === 0 && blocked.length === 0) {
     return <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />;
@@ -101,7 +101,7 @@ function Plan({ plan }: { readonly plan: EvacuationPlan }) {
         )}
       </Panel>
       <PlanUnknowns unknowns={unknowns} />
-      {rows.length > 0 && <PlanNetwork moves={rows} links={links} checks={network} />}
+      {rows.length > 0 && <PlanNetwork moves={rows} facts={facts} links={links} checks={network} />}
       {stays.length > 0 && (
         <Panel title="Stays on this host">
           <ul>

@@ -73,7 +73,7 @@ function Checked({ vms }: ManyProps) {
       begin={() => create.mutate({ body }, { onSuccess: showMigrations })}
     >
       <AnswerView answer={plan} name="plan">
-        {({ steps, blocked, stays, network, links, unknowns, predictedMs }) => (
+        {({ steps, blocked, stays, network, links, facts, unknowns, predictedMs }) => (
           <>
             <Panel title="Plan" beside={`about ${duration(predictedMs)}`}>
               <DataTable
@@ -95,7 +95,7 @@ function Checked({ vms }: ManyProps) {
               </Panel>
             )}
             <PlanUnknowns unknowns={unknowns} />
-            {steps.length > 0 && <PlanNetwork moves={steps} links={links} checks={network} />}
+            {steps.length > 0 && <PlanNetwork moves={steps} facts={facts} links={links} checks={network} />}
           </>
         )}
       </AnswerView>

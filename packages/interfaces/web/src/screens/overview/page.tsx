@@ -1,6 +1,6 @@
 import { useMemo } from "react";
-import { trombonePaths } from "@trunkline/fabric";
-import { connectedText, problemsText } from "@trunkline/model";
+import { trafficProblems, trombonePaths, withTrafficWarning } from "@trunkline/fabric";
+import { connectedText, incidentsOf, problemsText } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -33,10 +33,17 @@ export function Page() {
   const view = useMapView();
   const isSummary = view.layer === "now" && view.get("view") !== "list";
   const { fabric, data } = useTopologyData({ isSummary }, view.time);
-  const { index, placement } = data ?? {};
+  const { index, placement, links } = data ?? {};
   const trombones = useMemo(() => (index === undefined ? [] : trombonePaths(index, placement)), [index, placement]);
-  const { items = [], verdicts = [] } = alarms.data ?? {};
-  const problems = alarms.data && data && problemsText(items.length + trombones.length, verdicts);
+  const traffic = useMemo(
+    () => (index === undefined ? [] : trafficProblems(index, links?.values(), trombones)),
+    [index, links, trombones],
+  );
+  const all = [...incidentsOf(alarms.data?.items ?? []), ...traffic];
+  const verdicts = (alarms.data?.verdicts ?? []).map((one) =>
+    one.subject === "network" && data !== undefined ? withTrafficWarning(one, traffic) : one,
+  );
+  const problems = alarms.data && data && problemsText(all, verdicts);
   return (
     <>
       <ScreenHead
@@ -58,7 +65,7 @@ export function Page() {
                       data && (
                         <LiveMap
                           {...{ data, view, trombones }}
-                          selected={devicesOf(view.get("problem"), items, trombones)}
+                          selected={all.filter(({ id }) => id === view.get("problem")).flatMap(devicesOf)}
                         />
                       )
                     }
@@ -69,7 +76,7 @@ export function Page() {
                 {data?.matrix !== undefined && <MatrixPanel matrix={data.matrix} />}
               </Stack>
               <Stack>
-                <ProblemsPanel {...{ alarms, trombones }} />
+                <ProblemsPanel {...{ alarms, traffic }} />
                 {isReal && isAdmin && <SetupSteps canHide />}
                 {verdicts.length > 0 && (
                   <Panel title="Health">

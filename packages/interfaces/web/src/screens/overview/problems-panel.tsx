@@ -1,7 +1,8 @@
-/** The alarms and trombones, the worst first. Selecting one marks its devices on the map. */
+/** The alarms, trombones and busy links, the worst first. Selecting one marks its devices on the map. */
 import { Button } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
-import type { TrombonePath } from "@trunkline/fabric";
+import type { TrafficProblem } from "@trunkline/fabric";
+import { incidentsOf } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
 import { AlarmItem } from "../../alarms/alarm-list.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -12,28 +13,20 @@ import { useMapView } from "../../map/map-view.ts";
 import { sentence } from "../../show/error-text.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
-const idOf = ({ from, to }: TrombonePath): string => `trombone:${from} ${to}`;
-
-export const devicesOf = (
-  id: string,
-  alarms: readonly Alarm[],
-  trombones: readonly TrombonePath[],
-): readonly string[] => [
-  ...alarms.filter((alarm) => alarm.id === id).flatMap(({ devices, host }) => devices ?? host ?? []),
-  ...trombones.filter((one) => idOf(one) === id).flatMap(({ from, to }) => [from, to]),
-];
+export const devicesOf = ({ devices, host }: Pick<Alarm, "devices" | "host">): readonly string[] =>
+  devices ?? (host === undefined ? [] : [host]);
 
 interface ProblemsPanelProps {
   readonly alarms: Answer<AnswerOf<"alarms.list">>;
-  readonly trombones: readonly TrombonePath[];
+  readonly traffic: readonly TrafficProblem[];
 }
 
-export function ProblemsPanel({ alarms, trombones }: ProblemsPanelProps) {
+export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
   return (
-    <Panel title="Needs attention" beside={<ScreenLink to="/events?find=alarm">Alarm history</ScreenLink>}>
+    <Panel title="Problems" beside={<ScreenLink to="/events?find=alarm">Alarm history</ScreenLink>}>
       <AnswerView answer={alarms} name="alarms">
         {({ items, verdicts = [] }) =>
-          items.length + trombones.length === 0 ? (
+          items.length + traffic.length === 0 ? (
             <p
               className="tl-subtle"
               data-state={verdicts.every(({ state }) => state === "good") ? "all-good" : "not-checked"}
@@ -42,19 +35,23 @@ export function ProblemsPanel({ alarms, trombones }: ProblemsPanelProps) {
             </p>
           ) : (
             <ul className="tl-troubles">
-              {items.map((alarm) => (
+              {incidentsOf(items).map((alarm) => (
                 <AlarmItem
                   key={alarm.id}
                   alarm={alarm}
-                  title={devicesOf(alarm.id, [alarm], []).length === 0 ? undefined : <Selector {...alarm} />}
+                  title={devicesOf(alarm).length === 0 ? undefined : <Selector {...alarm} />}
                 />
               ))}
-              {trombones.map((one) => (
-                <li key={idOf(one)}>
+              {traffic.map((one) => (
+                <li key={one.id}>
                   <StateLabel status="warning">Warning</StateLabel>
-                  <Selector id={idOf(one)} title={one.title} />
+                  <Selector id={one.id} title={one.title} />
                   <span className="tl-subtle">{one.why}.</span>
-                  <ScreenLink to="/recommendations">Show recommendations</ScreenLink>
+                  {one.kind === "migration-load" ? (
+                    <ScreenLink to="/moves">Show migrations</ScreenLink>
+                  ) : (
+                    <ScreenLink to="/recommendations">Show recommendations</ScreenLink>
+                  )}
                 </li>
               ))}
             </ul>

@@ -16,6 +16,7 @@ test("the link of the demo logs in, and a story plays after a day of history", a
   const story = page.getByRole("region", { name: "Stories" });
   await story.getByText(/does not carry VLAN 40/).waitFor();
   await page.locator('.tl-labels [data-kind="missing"]').waitFor();
+  await page.getByRole("button", { name: "Copy the fix" }).waitFor();
   await story.getByText(/has migrated to barbara/).waitFor();
   expect(page.url()).not.toContain(service.adminToken);
   await expectAccessibleInBothThemes(page);
@@ -52,13 +53,30 @@ test("pages, commands and API give the same figures for a migration and for its 
   for (const place of [".tl-tiles", ".tl-labels", "table"])
     await page.locator(place).getByText(added).first().waitFor();
 
+  const batch = await service.command("migrate", "app-01", "db-01", "--to", "edsger", "--dry-run");
+  await page.goto("/migrate?vm=app-01&vm=db-01&target=edsger");
+  const together = /^ +VLAN +VLAN 10[^]*^ +Uplink +up to \d+ %[^]*^ +Gateway +(\+.* between the sites):/m.exec(
+    batch,
+  )?.[1];
+  await page
+    .locator(".tl-tiles")
+    .getByText(together ?? batch)
+    .waitFor();
+
   for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
   await page.goto("/");
   const why = "560 Mbit/s goes from rack-b to rack-a";
   await page.locator(".tl-labels").getByText("Trombone: 560 Mbit/s").waitFor();
-  await page.getByRole("region", { name: "Needs attention" }).getByText(why).waitFor();
+  await page.getByRole("region", { name: "Problems" }).getByText(why).waitFor();
   const status = (await service.command("status")).replaceAll(/\s+/g, " ");
   expect(status).toContain(why);
+  const warning = "a trombone between app-01 and db-01";
+  await page.locator('[data-subject="network"]').getByText("Warning", { exact: true }).waitFor();
+  for (const output of [status, await service.command("network", "check")])
+    expect(output).toContain(`Network: Warning: ${warning}`);
+  const verdicts = async () =>
+    (await service.client.call("alarms.list", {}, { signal: AbortSignal.timeout(60_000) })).verdicts;
+  await expect.poll(verdicts).toContainEqual(expect.objectContaining({ subject: "network", state: "good", warning }));
   expect(status).toContain((await page.locator(".tl-status > *").allTextContents()).slice(0, 3).join("; "));
   expect(faults).toEqual([]);
 });

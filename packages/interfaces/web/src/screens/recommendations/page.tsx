@@ -254,7 +254,7 @@ function ThresholdChoice({ threshold, counts, choose }: ThresholdChoiceProps) {
         {saved !== undefined && saved !== threshold && (
           <div className="tl-threshold__preview">
             <span role="status">
-              <strong>Preview.</strong> DRS still uses threshold {saved}.
+              <strong>Preview.</strong> Balancing still uses threshold {saved}.
             </span>
             <ActButton needs="admin" why={whyFixed(setting)} isPending={change.isPending} onAct={save}>
               Save threshold {threshold}

@@ -12,7 +12,7 @@ test("higher thresholds recommend more; dismissed migrations are left out, and a
   await page.getByRole("slider", { name: "Threshold" }).focus();
   for (let step = 0; step < 4; step += 1) await page.keyboard.press("ArrowRight");
   await page.waitForURL(/threshold=5/);
-  await page.getByText("DRS still uses threshold 3").waitFor();
+  await page.getByText("Balancing still uses threshold 3").waitFor();
   await page.getByRole("button", { name: "Save threshold 5" }).click();
   await page.getByText(/^5 \(saved\): /).waitFor();
   const dismiss = page.getByRole("button", { name: /^Dismiss migration of / });

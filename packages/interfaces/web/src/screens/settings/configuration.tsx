@@ -22,7 +22,8 @@ export function Configuration() {
         className="tl-advanced"
         open={isOpen}
         onToggle={({ currentTarget }) => {
-          if (currentTarget.open !== isOpen) address.set({ advanced: currentTarget.open ? "yes" : undefined });
+          if (currentTarget.open !== isOpen)
+            address.set({ show: "advanced", advanced: currentTarget.open ? "yes" : undefined });
         }}
       >
         <summary>Show the configuration</summary>

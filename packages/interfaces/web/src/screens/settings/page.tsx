@@ -1,3 +1,6 @@
+import { ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
+import { Stack } from "../../controls/columns.tsx";
+import { useAddress } from "../../data/use-address.ts";
 import { useCaller, useMay } from "../../session/session.ts";
 import { dpm, drs, ha } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
@@ -23,13 +26,78 @@ import { Tokens } from "./tokens.tsx";
 import { Users } from "./users.tsx";
 import "./settings.css";
 
+const sections = { general: "General", alarms: "Alarms", users: "Users", advanced: "Advanced" } as const;
+const features = [drs, ha, dpm];
+/** The settings that most clusters need. */
+const mainSetting = /^balance\.threshold$|\.(?:hours|timeZone)$/;
+
 export function Page() {
-  const caller = useCaller();
+  const address = useAddress();
+  const wanted = address.get("advanced") === undefined ? address.get("show") : "advanced";
+  const shown = Object.keys(sections).find((name) => name === wanted) ?? "general";
+  const { role } = useCaller();
   const isAdmin = useMay("admin");
+  return (
+    <>
+      <ScreenHead title="Settings">
+        <ToggleGroup isCompact aria-label="Section">
+          {Object.entries(sections).map(([show, text]) => (
+            <ToggleGroupItem
+              key={show}
+              text={text}
+              isSelected={show === shown}
+              onChange={() => address.set({ show, advanced: undefined })}
+            />
+          ))}
+        </ToggleGroup>
+      </ScreenHead>
+      <Stack>
+        {shown === "general" && <General />}
+        {shown === "alarms" && isAdmin && (
+          <>
+            <AlarmMail />
+            <AlarmWebhook />
+          </>
+        )}
+        {shown === "alarms" && <GroupSettings title="Alarm thresholds" group="alarms" />}
+        {shown === "users" && isAdmin && (
+          <>
+            <Users />
+            <Tokens />
+          </>
+        )}
+        {shown === "advanced" && (
+          <>
+            {features.map((feature) => (
+              <FeatureSettings key={feature.path} feature={feature} showsAll />
+            ))}
+            <GroupSettings title="Migrations" group="migration" />
+            <GroupSettings title="Storage pools" group="storage" />
+            <GroupSettings title="Update window" group="updates" />
+            {isAdmin && <Configuration />}
+          </>
+        )}
+        {!isAdmin && (
+          <StateView
+            kind="forbidden"
+            title="Users, tokens and the configuration require the admin role"
+            what={`Your role: ${role}`}
+          />
+        )}
+      </Stack>
+    </>
+  );
+}
+
+function General() {
+  const caller = useCaller();
   const about = useAnswer("service.about", {}, { everyMs: limits.slowRefreshMs });
   return (
     <>
-      <ScreenHead title="Settings" />
+      <SetupSteps />
+      {features.map((feature) => (
+        <FeatureSettings key={feature.path} feature={feature} />
+      ))}
       <Panels>
         <Panel title="Your account">
           <Facts
@@ -57,45 +125,20 @@ export function Page() {
             )}
           </AnswerView>
         </Panel>
-        <SetupSteps />
-        {isAdmin ? (
-          <>
-            <Users />
-            <Tokens />
-            <AlarmMail />
-            <AlarmWebhook />
-          </>
-        ) : (
-          <StateView
-            kind="forbidden"
-            title="Users, tokens and the configuration require the admin role"
-            what={`Your role: ${caller.role}`}
-          />
-        )}
-        {[drs, ha, dpm].map((feature) => (
-          <FeatureSettings key={feature.path} feature={feature} />
-        ))}
-        <GroupSettings title="Migrations" group="migration" />
-        <GroupSettings title="Storage pools (Storage DRS)" group="storage" />
-        <GroupSettings title="Alarm thresholds" group="alarms" />
-        <GroupSettings title="Update window" group="updates" />
-        {isAdmin && <Configuration />}
       </Panels>
     </>
   );
 }
 
-function FeatureSettings({ feature }: { readonly feature: Feature }) {
+function FeatureSettings({ feature, showsAll = false }: { readonly feature: Feature; readonly showsAll?: boolean }) {
   const settings = useSettings();
   return (
-    <Panel title={`${feature.title} (${feature.name})`} isWide>
+    <Panel title={feature.title} beside={<LevelButton feature={feature} />}>
       <AnswerView answer={settings} name="settings">
-        {({ items }) => (
-          <div className="tl-fields">
-            <LevelButton feature={feature} />
-            <SettingForm settings={settingsOf(items, feature)} />
-          </div>
-        )}
+        {({ items }) => {
+          const shown = settingsOf(items, feature).filter(({ path }) => showsAll || mainSetting.test(path));
+          return shown.length > 0 && <SettingForm settings={shown} />;
+        }}
       </AnswerView>
     </Panel>
   );

@@ -11,7 +11,7 @@ const dayMs = 86_400_000;
 
 test("alarms are sent to the recipients and through the mail server that the page sets", async () => {
   await using mail = await startMailServer();
-  await using open = await stage.openAsAdmin("/settings");
+  await using open = await stage.openAsAdmin("/settings?show=alarms");
   const { page, faults } = open;
   const panel = page.getByRole("region", { name: "Alarm notifications" });
   await panel.getByLabel("Mail server").fill("127.0.0.1");
@@ -34,7 +34,7 @@ test("alarms are sent to the recipients and through the mail server that the pag
 });
 
 test("a new token expires on the chosen day", async () => {
-  await using open = await stage.openAsAdmin("/settings");
+  await using open = await stage.openAsAdmin("/settings?show=users");
   const { page } = open;
   await page.getByLabel("Name of the new token").fill("ci-bot");
   await page.getByLabel("Expiry of the new token").selectOption({ label: "Expires in 30 days" });
@@ -49,7 +49,7 @@ test("a new token expires on the chosen day", async () => {
 test("the role and the password of a user can be edited", async () => {
   const body = { name: "olga", role: "viewer", password: "a long first password" } as const;
   await stage.service.client.call("users.add", { body }, requestTimeout());
-  await using open = await stage.openAsAdmin("/settings");
+  await using open = await stage.openAsAdmin("/settings?show=users");
   const { page } = open;
   await page
     .getByRole("row", { name: /^olga viewer/ })
@@ -67,9 +67,9 @@ test("the role and the password of a user can be edited", async () => {
 });
 
 test("settings have labels and units, explain wrong values, and change the automation only after a question", async () => {
-  await using open = await stage.openAsAdmin("/settings");
+  await using open = await stage.openAsAdmin("/settings?show=advanced");
   const { page, faults } = open;
-  const panel = page.getByRole("region", { name: "Standby (DPM)" });
+  const panel = page.getByRole("region", { name: "Standby" });
   const time = panel.getByLabel("Observe the load for");
   expect(await time.inputValue()).toBe("15");
   await time.fill("2000");
@@ -87,10 +87,7 @@ test("settings have labels and units, explain wrong values, and change the autom
   await storage.getByLabel("Delete old images").selectOption("Yes");
   await storage.getByRole("button", { name: "Save" }).click();
   await storage.getByRole("button", { name: "Default of Delete old images" }).waitFor();
-  await page
-    .getByRole("region", { name: "Balancing (DRS)" })
-    .getByRole("button", { name: "Change automation" })
-    .click();
+  await page.getByRole("region", { name: "Balancing" }).getByRole("button", { name: "Change automation" }).click();
   await page.getByRole("dialog").getByRole("radio", { name: "Fully automated" }).check();
   await page.getByRole("dialog").getByText("What happens now").waitFor();
   await expectAccessible(page);

@@ -42,7 +42,7 @@ const columns: readonly Column<TrafficPeer>[] = [
   { title: "Source", cell: ({ source }) => (source === "measured" ? "Measured" : "Fabric document") },
   { title: "Path", cell: ({ path }) => path?.join(" → ") ?? "Unknown" },
   {
-    title: "Detour",
+    title: "Trombone",
     cell: ({ path, detour }) => (detour === null ? path === null ? "Unknown" : "None" : <strong>{detour}</strong>),
   },
 ];

@@ -1,11 +1,15 @@
 /** The load of each link and direction on the map: that of `linkLoads`, and the traffic of running migrations. */
-import { linkId, linkLoads, memoryPath } from "@trunkline/fabric";
-import type { Crossing, FabricIndex, Placement, Path } from "@trunkline/fabric";
+import { linkId } from "../migration-path.ts";
+import { linkLoads } from "./link-load.ts";
+import { memoryPath } from "../path/memory-path.ts";
+import type { Crossing, Path } from "../traffic-path.ts";
+import type { FabricIndex, Placement } from "../fabric-index.ts";
 
 /** null: unknown. The ratio refers to the capacity of the link and can exceed 1. */
 export interface OneDirection {
   readonly bps: number | null;
   readonly ratio: number | null;
+  readonly hasMigration?: true;
 }
 
 export interface LinkOnMap {
@@ -32,17 +36,25 @@ export interface NetworkNow {
   readonly isNow: boolean;
 }
 
-export const hasFlows = (index: FabricIndex): boolean => index.fabric.flows.length > 0;
+interface RunningMove {
+  readonly request: Pick<Stream, "source" | "target">;
+  readonly progress: { readonly rateBps?: number | undefined } | null;
+}
 
-export const measuredLinks = (index: FabricIndex): number =>
-  index.fabric.links.filter(({ measured }) => measured !== undefined).length;
+export const streamsOf = (moves: readonly RunningMove[]): readonly Stream[] =>
+  moves.flatMap(({ request: { source, target }, progress }) =>
+    progress?.rateBps === undefined ? [] : [{ source, target, rateBps: progress.rateBps }],
+  );
 
-export function linksOnMap(index: FabricIndex, { placement, streams, isNow }: NetworkNow): readonly LinkOnMap[] {
+export function linksOnMap(
+  index: FabricIndex,
+  { placement = new Map(), streams = [], isNow = true }: Partial<NetworkNow> = {},
+): readonly LinkOnMap[] {
   const arrived = [...placement].map(([endpoint, target]) => ({ endpoint, target }));
   const loads = new Map(linkLoads(index, { arrived }).links.map((load) => [keyOf(load.link, load.from), load]));
   const moved = new Map<string, number>();
   for (const { source, target, rateBps } of streams)
-    for (const { link, from, share } of crossingsOf(memoryPath(index, source, target)))
+    for (const { link, from, share } of possibleCrossings(memoryPath(index, source, target)))
       moved.set(keyOf(link, from), (moved.get(keyOf(link, from)) ?? 0) + rateBps * share);
   return index.fabric.links.map((link): LinkOnMap => {
     const id = linkId(link);
@@ -56,7 +68,11 @@ export function linksOnMap(index: FabricIndex, { placement, streams, isNow }: Ne
       const isCounted = isNow && link.measured !== undefined;
       const bps =
         others === undefined ? (moves ?? null) : isCounted ? Math.max(others, moves ?? 0) : others + (moves ?? 0);
-      return { bps, ratio: bps === null || capacityBps === undefined ? null : bps / capacityBps };
+      return {
+        bps,
+        ratio: bps === null || capacityBps === undefined ? null : bps / capacityBps,
+        ...(moves !== undefined && { hasMigration: true }),
+      };
     };
     return {
       id,
@@ -70,9 +86,36 @@ export function linksOnMap(index: FabricIndex, { placement, streams, isNow }: Ne
   });
 }
 
+export interface BusyLink {
+  readonly link: string;
+  readonly from: string;
+  readonly to: string;
+  readonly bps: number;
+  readonly ratio: number;
+  readonly hasMigration: boolean;
+}
+
+/** Share of its capacity from which a link is busy. Load bars change their colour at the same value. */
+const busyRatio = 0.75;
+
+/** Returns the fuller direction of each busy link, the fullest first. */
+export const busyLinks = (links: Iterable<LinkOnMap>): readonly BusyLink[] =>
+  [...links]
+    .flatMap(({ id: link, a, b, aToB, bToA }) => {
+      const {
+        ratio,
+        bps,
+        from,
+        to,
+        hasMigration = false,
+      } = (aToB.ratio ?? 0) >= (bToA.ratio ?? 0) ? { ...aToB, from: a, to: b } : { ...bToA, from: b, to: a };
+      return ratio === null || bps === null || ratio < busyRatio ? [] : [{ link, from, to, bps, ratio, hasMigration }];
+    })
+    .toSorted((one, other) => other.ratio - one.ratio);
+
 const keyOf = (link: string, from: string): string => `${link}\u0000${from}`;
 
-export function crossingsOf(path: Path): readonly Crossing[] {
-  if (path.kind === "open") return path.paths.flatMap((branch) => crossingsOf(branch.path));
+export function possibleCrossings(path: Path): readonly Crossing[] {
+  if (path.kind === "open") return path.paths.flatMap((branch) => possibleCrossings(branch.path));
   return path.kind === "unknown" ? [] : path.legs.flatMap((leg) => leg.crossings);
 }
