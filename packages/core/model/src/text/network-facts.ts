@@ -77,8 +77,10 @@ export function planFacts({
 function summedUp(all: readonly (Answer & { readonly name: string | undefined })[], passed?: string): Answer {
   const worst = worstOf(all);
   if (worst === undefined) {
-    const texts = (field: "figure" | "detail"): string => listText([...new Set(all.map((one) => one[field]))]);
-    return { severity: "pass", figure: passed ?? texts("figure"), detail: texts("detail") };
+    const distinct = (field: "figure" | "detail"): readonly string[] => [...new Set(all.map((one) => one[field]))];
+    const [first = "", ...others] = distinct("detail");
+    const detail = others.length > 1 ? `${first}; the other VMs pass, too` : [first, ...others].join("; ");
+    return { severity: "pass", figure: passed ?? listText(distinct("figure")), detail };
   }
   const { severity, figure, detail, step } = worst;
   const vms = new Set(all.flatMap((one) => (one.detail === detail ? (one.name ?? []) : [])));

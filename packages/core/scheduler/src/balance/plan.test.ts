@@ -295,7 +295,7 @@ describe("targets of one VM", () => {
       ["h2", true, null],
       ["h3", false, "it is short of memory"],
     ]);
-    expect(answer?.why).toEqual([`h2 would be better by ${answer?.targets[0]?.gain?.toFixed(1)} points`]);
+    expect(answer?.why).toEqual(["h2 would be the best host"]);
     expect(answer?.here.cpuRatio).toBe(1.25);
   });
 

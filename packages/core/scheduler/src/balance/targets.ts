@@ -101,7 +101,7 @@ function bestOf(targets: readonly VmTarget[]): readonly string[] {
   if (best === undefined) return [];
   if (best.gain === null) return ["no other host can take it"];
   if (best.gain <= 0) return ["no other host would improve the score"];
-  return [`${best.host} would be better by ${best.gain.toFixed(1)} points`];
+  return [`${best.host} would be the best host`];
 }
 
 const obstacleText = (obstacle: string): string => `it is ${obstacle}`;

@@ -1,5 +1,5 @@
 /** Chooses the devices and links that the map draws. Without known switches, the networks of the hosts take their place. */
-import { gatewayAddressText, linkId } from "@trunkline/fabric";
+import { gatewayAddressText, linkId, measuredVm } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import { listText, unreadSwitches } from "@trunkline/model";
 import type { NetworkMatrix } from "@trunkline/model";
@@ -77,7 +77,10 @@ export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined,
     isDense,
     texts: new Map([
       [unreadSwitches, { title: "Switches", note: "not added yet" }],
-      ...networks.map((one) => [networkDevice(one), { title: one.label, note: gatewayNote(index, one) }] as const),
+      ...networks.map(
+        (one) =>
+          [networkDevice(one), { title: one.label, note: gatewayNote(index, one, matrix?.networks ?? []) }] as const,
+      ),
     ]),
   };
 }
@@ -94,7 +97,16 @@ function shownNetworks(matrix: NetworkMatrix | undefined): readonly Network[] {
 export const segmentOf = (index: FabricIndex, { vms }: Network): string | undefined =>
   vms.map((vm) => index.endpoint(vm)?.nics).find((nics) => nics?.length === 1)?.[0]?.segment;
 
-function gatewayNote(index: FabricIndex, network: Network): string {
-  const addresses = index.gatewaysIn(segmentOf(index, network) ?? "").map(gatewayAddressText);
+function gatewayNote(index: FabricIndex, network: Network, all: readonly Network[]): string {
+  const known = index.gatewaysIn(segmentOf(index, network) ?? "").map(gatewayAddressText);
+  const addresses = known.length > 0 ? known : usedGateways(index, network, all);
   return addresses.length === 0 ? "network" : `gateway ${listText(addresses)}`;
+}
+
+/** An untagged network has no known VLAN. Its gateways are the next hops of the VMs that have no other network. */
+function usedGateways(index: FabricIndex, network: Network, all: readonly Network[]): readonly string[] {
+  const elsewhere = new Set(all.flatMap((other) => (other === network ? [] : other.vms)));
+  const peers = network.vms.flatMap((vm) => (elsewhere.has(vm) ? [] : (measuredVm(index, vm)?.peers ?? [])));
+  const hops = new Set(peers.map(({ nextHop }) => nextHop));
+  return (index.fabric.measured?.gateways ?? []).flatMap(({ mac, address }) => (hops.has(mac) ? (address ?? mac) : []));
 }

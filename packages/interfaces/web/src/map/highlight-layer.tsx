@@ -67,7 +67,7 @@ const meanings = {
   copy: "Migration",
   flow: "Traffic between VMs",
   trombone: "Trombone: traffic goes to a distant gateway and back",
-  missing: "The network does not pass",
+  missing: "Missing VLAN or network",
 } as const;
 
 /** Explains only what the map shows at the moment. */
