@@ -97,7 +97,7 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
       const state = mkdtempSync(join(folder, "state-"));
       const words = ["migrate", "app1", "--to", target, ...accepted, "--json", "--lab", name, "--state", state];
       const { json, stderr } = await new RunningCommand(words).ended;
-      expect(json, `it said:\n${stderr}`).toMatchObject({ outcome: "completed" });
+      expect(json, `it said:\n${stderr}`).toMatchObject({ outcome: "completed", failure: null });
       [source, target] = [target, source];
 
       const { checks, evidence, reached, measured } = json as MoveReport;
