@@ -85,7 +85,7 @@ const fixedCase = injectedFaults.flatMap((injectedFault) =>
 
 describe("a controller that is killed at each moment of one migration", () => {
   it.each(fixedCase)(
-    "violates no invariant with the driver $driver and the fault $misfortune",
+    "violates no invariant with the driver $driver and the fault $injectedFault",
     async ({ driver, injectedFault }) => {
       const problems: string[] = [];
       const testedMoments = new Set<string>();
@@ -147,8 +147,7 @@ describe("a controller that is killed at each moment of a migration to a host wi
       }
       expect(problems).toEqual([]);
     },
-    // The copy of a disk polls both hosts every second, which gives 300 kill points while an answer is lost.
-    4 * timeoutMs,
+    timeoutMs,
   );
 
   it("would be detected if a definition kept the names of its source", () => {

@@ -359,6 +359,10 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
         new Map(
           [...host.copies]
             .filter(([id]) => only?.has(id) !== false)
+            // Like libvirt's adapter, leaves out a copy that may be arriving.
+            .filter(
+              ([, { power, reason }]) => power !== "paused" || (reason !== "migration" && reason !== "starting-up"),
+            )
             .map(([id, { disks }]) => [id, [...disks.values()].map(({ ref }) => ref.path)]),
         ),
     );
