@@ -19,6 +19,7 @@ import { limits } from "./limits.ts";
 import { paths, provenRecord } from "./power-scenario.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun, Stage } from "./run-log.ts";
+import { danglingNames, withOtherBridge } from "./other-names.ts";
 
 const defaults = readConfig();
 const [migrationVlan, vlans] = [20, [30, 31, 32]];
@@ -28,7 +29,7 @@ const never = new AbortController().signal;
 export async function cutOffRun(seed: number): Promise<CrashRun> {
   const clock = new VirtualClock();
   const [run, random] = [new RunLog(seed, clock), new SeededRandom(seed)];
-  const spec = drawCluster(random);
+  const spec = withOtherBridge(seed, drawCluster(random));
   const cluster = new SimulatedCluster({ ...spec, seed, clock });
   return await run.toEnd(cluster, {
     prepare: async (store) => {
@@ -101,6 +102,11 @@ async function watch(stage: Stage, { vms }: ClusterSpec, first: OpenStore): Prom
         isTooLong ? "stays-cut-off" : "second-trial",
         cut.map(({ name, host }) => `${name} on ${host}`).join(", "),
       );
+      break;
+    }
+    const [dangling] = danglingNames(cluster);
+    if (dangling !== undefined) {
+      run.violate("dangling", dangling);
       break;
     }
     const now = JSON.stringify(running);
