@@ -159,8 +159,8 @@ function requestedPlace(
   const from = images.find(({ image }) => isSameImageName(image, backing))?.path;
   if (from === undefined || isDevice(backing, from))
     return block(
-      `${disk} is not known to be a file, and a migration copies only files`,
-      `name only the other disks with --storage DISK=PLACE. After the migration: ${afterwards}`,
+      `${disk} is not known to be a file, and Trunkline copies only files during a migration`,
+      `if ${target} shares this disk, name only the others with --storage DISK=PLACE, and after the migration: ${afterwards}. Otherwise make it a file first: ${commandLine`trunkline disk move ${vm.name} ${disk} --to FOLDER`}`,
     );
   if (!pools.known)
     return block(`${target} does not list its storage pools: ${pools.why}`, `on ${target}: virsh pool-list`);
@@ -168,8 +168,8 @@ function requestedPlace(
   const pool = named.find(({ isActive }) => isActive) ?? named[0];
   if (pool === undefined ? place.startsWith("/dev/") : !isPoolOfFiles(pool.type))
     return block(
-      `${place} on ${target} is ${pool === undefined ? "a block device" : `a pool of the type ${pool.type}`}, but a migration copies disks only into files`,
-      `migrate to a pool with a folder, then: ${afterwards}`,
+      `${place} on ${target} is ${pool === undefined ? "a block device" : `a pool of the type ${pool.type}`}. During a migration, Trunkline copies disks only into files; libvirt could also write to a volume that exists`,
+      `take two steps: migrate with --storage and a pool that has a folder, or without it if ${target} shares the disk. Then: ${afterwards}`,
     );
   if (pool?.isActive === true && pool.path !== undefined) return { from, to: `${pool.path}/${fileNameOf(from)}` };
   const usable = pools.value.filter(({ isActive, type }) => isActive && isPoolOfFiles(type)).map(({ name }) => name);

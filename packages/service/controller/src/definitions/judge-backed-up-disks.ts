@@ -75,9 +75,10 @@ function whyNotOwn({ host }: BackedUpVm, { disk, kept, own, target }: OwnImage):
 }
 
 function whyNotBelow(disk: VmDisk, below: readonly LayerProof[], target: HostName): string | null {
-  for (const { image, found } of below) {
+  for (const { image, found, isUnlinked } of below) {
     const what = `the VM's disk ${disk.target} needs the backing file ${image}`;
     if (found.kind === "unknown") return `${what}; could not check whether ${target} has this file: ${found.why}`;
+    if (isUnlinked === true) return `${what} on ${target}, but ${found.by}`;
     if (found.kind === "absent") return `${what}, which ${target} does not have`;
     if (found.kind === "different") return `${what}, but ${target} has a different file there: ${found.by}`;
   }

@@ -25,6 +25,8 @@ export interface DiskProof {
 export interface LayerProof {
   readonly image: string;
   readonly found: ImageIdentity;
+  /** The file has a new path, and the image above it does not lead there. It counts as absent, although it may exist. */
+  readonly isUnlinked?: true;
 }
 
 export interface StorageFacts {

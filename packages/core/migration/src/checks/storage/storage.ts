@@ -131,7 +131,7 @@ function identityFix(backing: DiskBacking): string {
 function verdictOnLayer(
   { target, source }: MoveFacts,
   disk: VmDisk,
-  { image, found }: LayerProof,
+  { image, found, isUnlinked }: LayerProof,
   backing: DiskBacking | undefined,
 ): DiskOutcome | undefined {
   const what = `${disk.target} uses the backing file ${image}`;
@@ -147,6 +147,12 @@ function verdictOnLayer(
       severity: "unknown",
       message: `${what}; it is unknown whether ${target} has the same file: ${found.why}`,
       fix: `on both hosts: ${commandLine`qemu-img info -U ${image}`}`,
+    };
+  if (isUnlinked === true)
+    return {
+      severity: "block",
+      message: `${disk.target} needs its backing file at ${image} on ${target}, but ${found.by}`,
+      fix: "Trunkline does not change the path inside an image. Copy the whole disk to another pool with --storage PLACE; or, while the VM is off, replace an absolute path with a relative one (qemu-img rebase)",
     };
   const lack =
     found.kind === "absent" ? `which ${target} does not have` : `but ${target} has another file with this name`;

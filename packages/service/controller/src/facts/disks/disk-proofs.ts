@@ -50,9 +50,11 @@ export async function withRecordedChain(
   const by = read.known
     ? `the image itself names ${recorded.join(", ") || "no backing file"}`
     : `the backing files that the image itself names cannot be opened there: ${read.why}`;
-  return layers.map((layer, at) =>
-    at === 0 || recorded[at - 1] === normalize(layer.image) ? layer : { ...layer, found: { kind: "absent", by } },
-  );
+  return layers.map((layer, at) => {
+    const isMissing = layer.found.kind === "absent" || layer.found.kind === "different";
+    if (at === 0 || isMissing || recorded[at - 1] === normalize(layer.image)) return layer;
+    return { ...layer, found: { kind: "absent", by }, isUnlinked: true };
+  });
 }
 
 /** Opens the disk on the target, while the source may write to it. */
