@@ -3,6 +3,7 @@
  * balancing for the images of its own disk moves. Invariant: in both cases a file is deleted only if `reasonsToKeep`
  * finds no reason.
  */
+import { setMaxListeners } from "node:events";
 import { dirname } from "node:path";
 import { TrunklineError, remembered } from "@trunkline/model";
 import type { DiskLeftover, HostName, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
@@ -14,6 +15,7 @@ import { identifyFiles } from "../facts/disks/identify-files.ts";
 import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import { removeImage } from "./image-files.ts";
 import { reasonsToKeep } from "./reasons-to-keep.ts";
+import { controllerLimits } from "../limits.ts";
 
 export interface LeftoversOptions {
   readonly world: World;
@@ -34,6 +36,7 @@ export class Leftovers {
 
   async list(signal: AbortSignal): Promise<readonly LeftoverStatus[]> {
     const { world, store, snapshot } = this.#options;
+    setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const leftovers = await store.disks.leftovers();
     const question = { world, snapshot: snapshot(), survey: neededImages(world) };
     const foldersOf = poolFolders(world, signal);

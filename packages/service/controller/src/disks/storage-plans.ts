@@ -2,6 +2,7 @@
  * Plans disk moves between storage pools, and requests them. Pure functions choose disks and pools. The checks of disk
  * moves then decide on each one, and a refused one makes room for another choice.
  */
+import { setMaxListeners } from "node:events";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type {
   DiskLeftover,
@@ -20,6 +21,7 @@ import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
 import { takesNewImages } from "./inspect-pools.ts";
 import type { StorageView } from "./storage-view.ts";
 import type { StorageSpec } from "../plane/storage-plane.ts";
+import { controllerLimits } from "../limits.ts";
 
 const limits = {
   /** A balance moves no disk twice within this time. */
@@ -104,6 +106,7 @@ export class StoragePlans {
     state: StorageState,
     signal: AbortSignal,
   ): Promise<StorageDraft> {
+    setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const refused = new Map<string, string>();
     const accepted = new Set<string>();
     for (;;) {
