@@ -72,6 +72,7 @@ export * from "./settle/settle.ts";
 export type { VlanProof } from "./checks/network/nic-facts.ts";
 export { isRelayEnding, relayChunkBytes, remeasureMs } from "./predict/relayed-copy.ts";
 export * from "./checks/network/regular-tests.ts";
+export { isRouted } from "./checks/network/vlan-verdict.ts";
 export * from "./matrix/host-groups.ts";
 export * from "./matrix/matrix-cell.ts";
 export * from "./matrix/used-networks.ts";

@@ -345,7 +345,7 @@ export class Service implements ControlPlane {
     const power = new PowerLoop({
       world,
       store,
-      vlanProofs,
+      networksAt: async (host, signal) => await this.readiness.networksAt(host, signal),
       policy: balanceSettings,
       log,
       intents,

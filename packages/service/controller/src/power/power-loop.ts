@@ -6,6 +6,7 @@
  * - No host is put into standby while automation is paused. Hosts are still woken, because that is safe.
  * - If the VMs of a host cannot move elsewhere, the host is skipped for an hour, or until one of them has left.
  */
+import { setMaxListeners } from "node:events";
 import {
   DemandHistory,
   LoadHistory,
@@ -39,7 +40,7 @@ import { canSleepAndWake, gatherPower } from "./power-plan.ts";
 import type { PowerConfig } from "./power-plan.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat } from "@trunkline/ports";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { ReadinessLoop } from "../readiness/readiness-loop.ts";
 import { vmsInCooldown } from "../balance/balance-plan.ts";
 import type { BalanceSettings } from "../balance/balance-loop.ts";
 
@@ -56,7 +57,7 @@ export interface PowerLoopOptions {
   readonly snapshot: () => Snapshot;
   readonly moves: MoveQueue;
   readonly maintenance: MaintenanceController;
-  readonly vlanProofs: VlanProofCache;
+  readonly networksAt: ReadinessLoop["networksAt"];
   readonly config: PowerConfig;
   readonly policy?: Pick<BalanceSettings, "restMs">;
   readonly log: ServiceLog;
@@ -160,6 +161,7 @@ export class PowerLoop {
   async #watch(): Promise<void> {
     const { world, config, log } = this.#options;
     const { signal } = this.#abortController;
+    setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const poll = async (): Promise<void> => {
       await this.#note(signal);
       await this.#switch();

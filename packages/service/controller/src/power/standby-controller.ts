@@ -18,7 +18,7 @@ import {
 } from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
 import { TrunklineError, commandLine, defined, listText, messageOf, openStandbyTask } from "@trunkline/model";
-import type { HostName, HostStandby, PowerAutomation, StandbyPhase, TaskRecord } from "@trunkline/model";
+import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase, TaskRecord } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { judgePower } from "../hosts/judge-power.ts";
@@ -33,14 +33,17 @@ import { canSleepAndWake } from "./power-plan.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { notCancellable } from "../tasks/tasks.ts";
-import { testNetworks } from "./test-networks.ts";
-import type { NetworkTestOptions } from "./test-networks.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import type { ReadinessLoop } from "../readiness/readiness-loop.ts";
 
 const limits = {
   powerAskMs: 5_000,
 } as const;
 
-export interface StandbyControllerOptions extends NetworkTestOptions {
+export interface StandbyControllerOptions {
+  readonly world: InformedWorld;
+  readonly snapshot: () => Snapshot;
+  readonly networksAt: ReadinessLoop["networksAt"];
   readonly intents: CurrentIntents;
   readonly moves: MoveQueue;
   readonly maintenance: MaintenanceController;
@@ -252,9 +255,8 @@ export class StandbyController {
       before.networks === undefined &&
       this.#options.intents.evacuations.get(host)?.state === "done"
     ) {
-      const networks = [...(await testNetworks(this.#options, host, signal))].flatMap(([name, why]) =>
-        why === null ? [name] : [],
-      );
+      const tested = await this.#options.networksAt(host, signal);
+      const networks = tested.flatMap(({ name, state }) => (state === "ok" ? [name] : []));
       const stoppedVms = this.#options.snapshot().vms.filter((vm) => vm.host === host && vm.power === "shutoff");
       return { next: { ...before, networks, stoppedVms }, act: () => "again" };
     }
@@ -320,9 +322,10 @@ export class StandbyController {
 
   async #lostNetwork({ host, networks = [] }: HostStandby, signal: AbortSignal): Promise<string | null> {
     if (networks.length === 0) return null;
-    const results = await testNetworks(this.#options, host, signal);
-    const [why] = networks.flatMap((name) => results.get(name) ?? []);
-    return why === undefined ? null : `a VM network reached ${host} before the standby, but not now: ${why}`;
+    const lost = (await this.#options.networksAt(host, signal)).find(
+      ({ state, name, aliases }) => state === "missing" && [name, ...aliases].some((one) => networks.includes(one)),
+    );
+    return lost === undefined ? null : `${lost.label} reached ${host} before the standby, but not now: ${lost.message}`;
   }
 
   async #carryOut(standby: HostStandby, action: StandbyAction, signal: AbortSignal): Promise<void> {

@@ -24,6 +24,8 @@ async function stageOf({ hosts = 3, networks = 2, testIntervalMs = 180_000, hasO
       name,
       memoryMiB: 65_536,
       cpuThreads: 8,
+
+      power: [{ method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] }],
       ...(hasOtherNames && name === h3 && otherBridge),
       migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
     })),
@@ -180,3 +182,25 @@ test("a network with two names has one row, and its test decides a start on the 
     await expect(start()).rejects.toThrow("does not reach h3");
   });
 });
+
+test.each([{}, { hasOtherNames: true }])(
+  "a woken host waits for the networks that it had before its standby, and for no other: %j",
+  async (size) => {
+    await play(size, async ({ service, lack, minutes }) => {
+      lack(h3, 101);
+      await service.hosts.changePower(h3, "standby", "ann");
+      await minutes(3);
+      expect(await service.hosts.standby(h3)).toMatchObject({ phase: "asleep", networks: ["br0 100"] });
+      lack(h3, 100, 101);
+      await service.hosts.changePower(h3, "wake", "ann");
+      await minutes(9);
+      expect(await service.hosts.standby(h3)).toMatchObject({
+        phase: "checking",
+        why: expect.stringContaining("(VLAN 100) reached h3 before the standby, but not now") as string,
+      });
+      lack(h3, 101);
+      await minutes(1);
+      expect(await service.hosts.standby(h3)).toMatchObject({ phase: "awake" });
+    });
+  },
+);

@@ -14,6 +14,8 @@ import type { NetworkSettings } from "../network/measurements.ts";
 import type { VmDescriptions } from "../network/vm-descriptions.ts";
 import { testHosts } from "./test-hosts.ts";
 import type { HostsToTest } from "./test-hosts.ts";
+import { testNetworksAt } from "./networks-at-host.ts";
+import type { NetworkAtHost } from "./networks-at-host.ts";
 
 const limits = {
   /** Interval at which the loop looks for a reason to test. */
@@ -68,6 +70,19 @@ export class ReadinessLoop {
     await this.#work.ask(
       "all",
       async (wanted) => await this.#test(AbortSignal.any([wanted, clock.deadline(limits.testMs)])),
+      signal,
+    );
+  }
+
+  /** Tests now whether the networks of the running VMs reach this host. */
+  async networksAt(host: HostName, signal: AbortSignal): Promise<readonly NetworkAtHost[]> {
+    const { world, snapshot, descriptions } = this.#options;
+    const running = new Set(snapshot().vms.flatMap(({ id, power }) => (power === "running" ? [id] : [])));
+    const { placed } = await descriptions.read(snapshot(), signal, "few");
+    return await testNetworksAt(
+      world,
+      host,
+      placed.filter((user) => user.host !== host && running.has(user.vm.id)),
       signal,
     );
   }

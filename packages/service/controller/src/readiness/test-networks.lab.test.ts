@@ -1,5 +1,5 @@
 /** The test frames pass real bridges, and tcpdump finds them. */
-import { usedNetworks } from "@trunkline/migration";
+import { unknown, usedNetworks } from "@trunkline/migration";
 import { nic, vm } from "@trunkline/migration/testing";
 import { hostName } from "@trunkline/model";
 import { describe, expect, test } from "vitest";
@@ -7,6 +7,8 @@ import { BridgedHosts, on } from "../facts/network/bridged-hosts.fixture.ts";
 import { networkingOf } from "../network/host-bridges.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { testNetworks } from "./test-networks.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { testNetworksAt } from "./networks-at-host.ts";
 
 const never = new AbortController().signal;
 const [h1, h2] = [hostName("h1"), hostName("h2")];
@@ -34,6 +36,28 @@ describe.runIf(process.getuid?.() === 0)("the test of networks", () => {
     );
     on("sw", "ip link set h3 nomaster");
     expect(await statesOn(hosts)).toEqual(["h1 ok", "h2 ok", "h3 missing"]);
+  });
+
+  test.each(["test frames", "packets"])("one host is tested with %s", async (means) => {
+    const hosts = new BridgedHosts();
+    const exchangeFrames = async () => unknown("the host cannot exchange frames");
+    const world: InformedWorld = {
+      ...hosts.world,
+      fabricDocument: async () => undefined,
+      packets: (host) => {
+        const packets = hosts.world.packets(host);
+        return packets && (means === "packets" ? { ...packets, exchangeFrames } : packets);
+      },
+    };
+    const tested = async () =>
+      await testNetworksAt(world, h2, [{ vm: vm({ nics: [nic({ vlans: [] })] }), host: h1 }], never);
+    expect(await tested()).toMatchObject([
+      { name: "br0", state: "ok", message: expect.stringContaining(means) as string },
+    ]);
+    on("sw", "ip link set h2 nomaster");
+    expect(await tested()).toMatchObject([{ state: "missing" }]);
+    on("h2", "ip link delete br0");
+    expect(await tested()).toMatchObject([{ state: "missing", message: "h2 has no br0" }]);
   });
 
   test("tells 100 VLANs and stacked tags apart", async () => {

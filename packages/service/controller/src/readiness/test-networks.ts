@@ -17,17 +17,20 @@ export interface TestedCell {
   readonly outcome: TestOutcome;
 }
 
+/** @param only the hosts that take part in each network. Default: all. */
 export async function testNetworks(
   world: InformedWorld,
   networks: readonly UsedNetwork[],
   hosts: ReadonlyMap<HostName, NetworkingReading>,
   signal: AbortSignal,
+  only?: ReadonlyMap<UsedNetwork, readonly HostName[]>,
 ): Promise<readonly TestedCell[]> {
   const cells: TestedCell[] = [];
   const stateOf = (host: HostName, id: string) => world.knowledge.networkTest(host, id)?.state ?? "unknown";
   const members = new Map<string, Member[]>(networks.map(({ id }) => [id, []]));
   for (const network of networks)
     for (const [host, networking] of hosts) {
+      if (only?.get(network)?.includes(host) === false) continue;
       const end = networkEnd(network, host, networking);
       const vms = network.users.filter((user) => user.host === host).length;
       if ("state" in end) cells.push({ host, network, outcome: end });

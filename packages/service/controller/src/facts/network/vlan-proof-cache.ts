@@ -156,7 +156,7 @@ export class VlanProofCache {
 const losesReturn = ({ returns = [] }: VlanProof): boolean =>
   returns.some(({ isStandby, hasArrived }) => !isStandby && hasArrived.known && !hasArrived.value);
 
-const isGap = (proof: VlanProof): boolean =>
+export const isGap = (proof: VlanProof): boolean =>
   isConclusive(proof) && ((proof.isHeard.known && !proof.isHeard.value) || losesReturn(proof));
 
 /** A frame that arrives at the target says nothing about a gap in the other direction. */
