@@ -100,10 +100,14 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       await from.connection.close();
     }
   };
+  // A shell must stay the same object, because the tools that need sudo are remembered for it.
+  const sshShells = new WeakMap<object, HostShell>();
   const shellFor = (host: InventoryHost): HostShell | undefined => {
     if (host.shell !== undefined) return shells.of(host.name, host.shell);
     const connection = ssh.of(host);
-    return connection === undefined ? undefined : sshShell(host.name, connection);
+    if (connection !== undefined && !sshShells.has(connection))
+      sshShells.set(connection, sshShell(host.name, connection));
+    return connection && sshShells.get(connection);
   };
   const shellOf = (name: HostName): HostShell | undefined => shellFor(find(name));
   const prefixOf = ({ name, shell, uri }: InventoryHost): readonly string[] | undefined =>

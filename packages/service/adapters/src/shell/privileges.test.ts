@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { askHost } from "../host/system/host-questions.ts";
 import type { HostShell, ShellResult } from "./host-shell.ts";
-import { runAllowed } from "./privileges.ts";
+import { runAllowed, runNetworkTool } from "./privileges.ts";
 
 const { signal } = new AbortController();
 const denied = "stat: cannot statx '/vms/a': Permission denied";
@@ -34,4 +34,23 @@ describe("a file on NFS with root_squash", () => {
     expect(await errorOf(squashingHost("works", false))).toContain("root_squash");
     expect(await errorOf(squashingHost("needs a password"))).toBe(denied);
   });
+});
+
+it("only a tool that has needed sudo gets it at once, and only while sudo works", async () => {
+  const host = { allowsSudo: true };
+  const ran: string[] = [];
+  const shell: HostShell = {
+    run: async (command) => {
+      ran.push(command[0] === "sudo" ? "root" : "user");
+      if (command[0] === "sudo") return host.allowsSudo ? failed(0, "") : failed(1, "sudo: a password is required");
+      return command.includes("tcpdump") ? failed(1, "not permitted") : failed(0, "");
+    },
+  };
+  const run = async (tool: string): Promise<string> => {
+    const { stderr } = await runNetworkTool(shell, [tool], { timeoutMs: 1_000, signal });
+    return [...ran.splice(0), stderr].join(" ").trim();
+  };
+  expect([await run("tcpdump"), await run("tcpdump"), await run("ping")]).toEqual(["user root", "root", "user"]);
+  host.allowsSudo = false;
+  expect([await run("tcpdump"), await run("tcpdump")]).toEqual(["root user not permitted", "user root not permitted"]);
 });

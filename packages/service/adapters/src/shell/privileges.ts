@@ -88,7 +88,7 @@ export const lacksPermission = (stderr: string): boolean => /not permitted|permi
 
 /**
  * Runs a network tool that may need privileges, such as ping or tcpdump. If the login user is denied, tries `sudo -n`. If
- * sudo refuses, returns the first result, whose message names the cause.
+ * sudo refuses, returns the first result, whose message names the cause. A tool that has needed sudo gets it at once.
  */
 export async function runNetworkTool(
   shell: HostShell,
@@ -96,10 +96,26 @@ export async function runNetworkTool(
   options: ShellOptions,
 ): Promise<ShellResult> {
   const words = ["env", "LC_ALL=C", ...command];
-  const plain = await shell.run(words, options);
-  if (!lacksPermission(plain.stderr)) return plain;
+  const denied = deniedTools.get(shell) ?? new Set<string | undefined>();
+  deniedTools.set(shell, denied);
+  const tool = command[0] === "sh" ? command[2] : command[0];
+  const runPlain = async (): Promise<ShellResult> => await shell.run(words, options);
+  const plain = denied.has(tool) ? undefined : await runPlain();
+  if (plain !== undefined && !lacksPermission(plain.stderr)) return plain;
   const root = await shell.run(asRoot(words), options);
   const isRefused =
     neverRan.includes(root.status) || (root.status === 1 && root.stdout === "" && /\bsudo|^Sorry/m.test(root.stderr));
-  return isRefused ? plain : root;
+  if (isRefused || lacksPermission(root.stderr)) denied.delete(tool);
+  else denied.add(tool);
+  return isRefused ? (plain ?? (await runPlain())) : root;
 }
+
+/** Runs a command that reads settings that may be only for root, such as qemu.conf. */
+export const readProtected = async (
+  shell: HostShell,
+  command: readonly string[],
+  signal: AbortSignal,
+): Promise<ShellResult> => await runNetworkTool(shell, command, { timeoutMs: sharedLimits.shellMs, signal });
+
+/** The programs and scripts that have worked only with sudo. Regular tests would otherwise run each of them twice. */
+const deniedTools = new WeakMap<HostShell, Set<string | undefined>>();

@@ -14,7 +14,7 @@ import {
   unknownOnError,
 } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
-import { runAllowed } from "../../shell/privileges.ts";
+import { readProtected, runAllowed } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
 import { readResources } from "./resources.ts";
 import { readSystemProfile } from "./system-profile.ts";
@@ -98,13 +98,13 @@ const disabledBooleansOf = async (shell: HostShell, signal: AbortSignal): Promis
     const answer = await runAllowed(shell, ["sh", "-c", selinuxScript, "selinux", "/sys/fs/selinux"], signal);
     const names = answer.status === 0 ? (answer.stdout.match(/^virt_use_\w+$/gm) ?? []) : undefined;
     if (names === undefined || names.length === 0) return knownOr(names, answer);
-    const { stdout } = await runAllowed(shell, qemuConfigCommand, signal);
+    const { stdout } = await readProtected(shell, qemuConfigCommand, signal);
     return known(textSetting(stdout, "security_driver") === "none" ? [] : names);
   });
 
 const migrationPortsOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<PortRange>> =>
   await unknownOnError<PortRange>(async () => {
-    const { status, stdout, stderr } = await runAllowed(shell, qemuConfigCommand, signal);
+    const { status, stdout, stderr } = await readProtected(shell, qemuConfigCommand, signal);
     if (status !== 0 && !isAbsent(stderr)) return known({ ...defaultMigrationPorts, isAssumed: true });
     const [address, host] = ["migration_address", "migration_host"].map((name) =>
       textSetting(stdout, name)?.replace(/^\[(.*)\]$/, "$1"),
@@ -119,7 +119,7 @@ const migrationPortsOf = async (shell: HostShell, signal: AbortSignal): Promise<
 
 const qemuConfigOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<QemuConfig>> =>
   await unknownOnError(async () => {
-    const { status, stdout, stderr } = await runAllowed(shell, qemuConfigCommand, signal);
+    const { status, stdout, stderr } = await readProtected(shell, qemuConfigCommand, signal);
     return status === 0 ? known(readQemuConfig(stdout)) : unknown(lastLine(stderr));
   });
 

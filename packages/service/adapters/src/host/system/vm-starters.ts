@@ -5,7 +5,7 @@ import { isOlder } from "@trunkline/model";
 import type { VmStarter } from "@trunkline/model";
 import { askShell, errorOutputOf, inSystemPath, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
-import { runAllowed } from "../../shell/privileges.ts";
+import { readProtected } from "../../shell/privileges.ts";
 import { sectionsOf } from "../../shell/sections.ts";
 
 type Starters = Known<readonly VmStarter[]>;
@@ -17,7 +17,7 @@ type Starters = Known<readonly VmStarter[]>;
 export async function vmStartersOf(shell: HostShell, signal: AbortSignal, root = ""): Promise<Starters> {
   const read = async (script: string, judge: (stdout: string) => Starters): Promise<Starters> =>
     await unknownOnError(async () => {
-      const answer = await runAllowed(shell, ["sh", "-c", script, "vm-starters", root], signal);
+      const answer = await readProtected(shell, ["sh", "-c", script, "vm-starters", root], signal);
       return answer.status === 0 ? judge(answer.stdout) : unknown(errorOutputOf(answer));
     });
   const guests = await read(guestsScript, guestsIn);
