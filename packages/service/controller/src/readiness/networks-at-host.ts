@@ -104,7 +104,8 @@ async function testWithVm(
   if (own === undefined) return undefined;
   const vm = { ...user.vm, nics: user.vm.nics.filter(({ mac }) => mac === own.nic.mac) };
   const question = { vm, source: user.host, target, sourceNetworking, targetNetworking: own.on(target, networking) };
-  const [proof] = await new VlanProofCache(world, knowledge).prove(question, signal);
+  const proofs = await tryRead(new VlanProofCache(world, knowledge).prove(question, signal));
+  const [proof] = proofs.known ? proofs.value : [];
   if (proof === undefined) return undefined;
   if (isGap(proof)) return { state: "missing", message: `packets are lost between ${vm.name} and ${target}` };
   // A trunk's packet proves only the VLAN in which it was sent.
