@@ -30,3 +30,8 @@ it("shows the part of a long paragraph that has the word", () => {
   const [match] = searchPages(new Map([["a", `# A\n\n${"x ".repeat(50)}needle${" y".repeat(50)}`]]), "needle");
   expect(match?.excerpt).toMatch(/^… (?:x )+needle(?: y)+ …$/);
 });
+
+it("puts a definition before a mention", () => {
+  const both = new Map([["a", "# A\n\nUse vMotion."], ["b", "# B\n\n| vMotion | migration |"]]);
+  expect(searchPages(both, "vmotion").map(({ topic }) => topic)).toEqual(["b", "a"]);
+});

@@ -27,8 +27,10 @@ export function searchPages(pages: ReadonlyMap<string, string>, query: string): 
       const sections = sectionsOf(page).map(({ heading, lines }) => {
         const hasWords = (text: string): boolean => patterns.every((pattern) => pattern.test(text));
         const found = lines.filter(hasWords);
-        const score = found.length + (hasWords(heading) ? limits.headingWeight : 0);
-        return { topic, heading, score, line: found[0] ?? lines[0] ?? "" };
+        // A line that begins with the word usually defines it, as in a glossary, so it counts twice.
+        const definitions = found.filter((line) => line.search(first) === 0);
+        const score = found.length + definitions.length + (hasWords(heading) ? limits.headingWeight : 0);
+        return { topic, heading, score, line: definitions[0] ?? found[0] ?? lines[0] ?? "" };
       });
       return sections.toSorted(byScore).slice(0, 1);
     })
