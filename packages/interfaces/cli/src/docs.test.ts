@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { CommanderError } from "commander";
 import type { Command, Option } from "commander";
 import { expect, it } from "vitest";
-import { withOptions, withoutOptions } from "./options-page.fixture.ts";
+import { currentName, withOptions, withoutOptions } from "./options-page.fixture.ts";
 import { buildProgram } from "./program.ts";
 
 const root = join(import.meta.dirname, "../../../..");
@@ -212,6 +212,8 @@ function optionOf(command: Command, flag: string): Option | undefined {
 const longOf = (option: Option): string => option.long ?? option.flags;
 
 function everyCommand(command: Command, path = "trunkline"): readonly { path: string; command: Command }[] {
-  const children = command.commands.flatMap((child) => everyCommand(child, `${path} ${child.name()}`));
+  const children = command.commands.flatMap((child) =>
+    everyCommand(child, `${path} ${command.parent === null ? currentName(child.name()) : child.name()}`),
+  );
   return [{ path, command }, ...children];
 }

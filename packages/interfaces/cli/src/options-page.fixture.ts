@@ -1,12 +1,22 @@
 /**
  * Generates the commands and options in docs/reference/cli.md from the command tree. `UPDATE_PAGES=1` writes them.
  *
- * They follow a comment such as `[//]: # (options: switch)`, which is not rendered. Options that a command shares with
+ * They follow a comment such as `[//]: # (options: host)`, which is not rendered. Options that a command shares with
  * an earlier command are listed by name only.
  */
 import type { Command, Option } from "commander";
 
 const mark = /^\[\/\/\]: # \(options: ([a-z -]+)\)\n\n/gm;
+
+/** Commands of earlier releases, and the names under which the page lists them. */
+const currentNames: ReadonlyMap<string, string> = new Map([
+  ["fabric", "network"],
+  ["switch", "network switch"],
+  ["power-control", "host power"],
+  ["power-account", "host power account"],
+]);
+
+export const currentName = (name: string): string => currentNames.get(name) ?? name;
 
 /** Returns the page with the current commands and options. */
 export function withOptions(page: string, program: Command): string {
@@ -22,7 +32,9 @@ export function withOptions(page: string, program: Command): string {
 /** Names of commands, such as `migrate`, for which the page has no such comment. */
 export function withoutOptions(page: string, program: Command): readonly string[] {
   const marked = new Set([...page.matchAll(mark)].map(([, path]) => path));
-  return program.commands.map((command) => command.name()).filter((name) => !marked.has(name));
+  return program.commands
+    .map((command) => command.name())
+    .filter((name) => !marked.has(currentName(name).split(" ")[0]));
 }
 
 interface Line {
@@ -32,7 +44,7 @@ interface Line {
 
 function linesOf(command: Command, everywhere: ReadonlySet<string>, ofMigrate: ReadonlySet<string>): readonly string[] {
   const first = new Map<string, string>([...ofMigrate].map((text) => [text, "migrate"]));
-  const lines = leavesOf(command, command.name()).flatMap(({ path, command: leaf }): readonly Line[] => {
+  const lines = leavesOf(command, currentName(command.name())).flatMap(({ path, command: leaf }): readonly Line[] => {
     const head = { left: `trunkline ${path}${argumentsOf(leaf)}`, right: leaf.description() };
     const options = optionsOf(leaf, everywhere);
     // If several options are the same as those of an earlier command, one line stands for all of them.
@@ -103,7 +115,7 @@ function meaningOf({ description, defaultValue }: Option): string {
 function commandOf(program: Command, path: string): Command {
   let command = program;
   for (const name of path.split(" ")) {
-    const next = command.commands.find((child) => child.name() === name);
+    const next = command.commands.find((child) => child.name() === name || child.aliases().includes(name));
     if (next === undefined) throw new Error(`docs/reference/cli.md: there is no command ${path}`);
     command = next;
   }

@@ -32,6 +32,9 @@ it("shows the part of a long paragraph that has the word", () => {
 });
 
 it("puts a definition before a mention", () => {
-  const both = new Map([["a", "# A\n\nUse vMotion."], ["b", "# B\n\n| vMotion | migration |"]]);
+  const both = new Map([
+    ["a", "# A\n\nUse vMotion."],
+    ["b", "# B\n\n| vMotion | migration |"],
+  ]);
   expect(searchPages(both, "vmotion").map(({ topic }) => topic)).toEqual(["b", "a"]);
 });

@@ -42,7 +42,7 @@ export const hostTables = {
     ],
     "host-programs": [
       warn(
-        "only in `doctor` and `fabric check`: a host lacks a program that the checks run",
+        "only in `doctor` and `network check`: a host lacks a program that the checks run",
         "the printed command installs it",
       ),
       unknown("the programs could not be listed", "`trunkline doctor`"),
