@@ -78,3 +78,4 @@ export * from "./text/recommendation-text.ts";
 export * from "./text/status-text.ts";
 export * from "./setup-steps.ts";
 export * from "./incidents.ts";
+export * from "./text/actor-text.ts";

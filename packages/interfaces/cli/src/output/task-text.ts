@@ -1,6 +1,6 @@
 import { underParents } from "@trunkline/api";
 import type { Task, TaskDetails } from "@trunkline/api";
-import { tableLines } from "@trunkline/model";
+import { actorText, tableLines } from "@trunkline/model";
 import { localTime } from "./units.ts";
 import { columnsOf, narrowestColumn } from "./wrap.ts";
 import type { Lines } from "./lines.ts";
@@ -24,7 +24,7 @@ const tableOf = (rows: readonly { task: Task; depth: number }[], verbose: boolea
       { title: "TIME", value: ({ task }) => localTime(task.at) },
       { title: "TASK", value: ({ task, depth }) => `${depth === 0 ? "" : `${"  ".repeat(depth - 1)}- `}${task.title}` },
       { title: "OBJECT", value: ({ task }) => task.object?.name ?? "" },
-      { title: "WHO", value: ({ task }) => task.by ?? "" },
+      { title: "WHO", value: ({ task }) => actorText(task.by ?? "") },
       { title: "STATE", value: ({ task }) => stateText(task) },
       { title: "ID", value: ({ task }) => (task.taskKind === undefined ? "" : task.id), isDetail: true },
       ...(hasDetails ? [{ title: "DETAILS", value: ({ task }: { task: Task }) => task.result }] : []),

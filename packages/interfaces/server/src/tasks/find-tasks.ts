@@ -14,6 +14,7 @@ import type {
 import type { EventLog, Journal } from "@trunkline/ports";
 import { valuesOf } from "../find-events.ts";
 import { endedTaskId, taskOfEvent } from "./task-of-event.ts";
+import { actorText } from "@trunkline/model";
 
 const limits = {
   /** Maximum number of events per search, and batch size. Other requests run between the batches. */
@@ -122,7 +123,8 @@ export function matcherOf(filter: TaskFilter): (task: Task, event?: ClusterEvent
   return (task, event) => {
     if (kind !== undefined && task.kind !== kind) return false;
     if (problems === "only" && !task.isProblem) return false;
-    if (actor !== undefined && task.by?.toLowerCase() !== actor) return false;
+    if (actor !== undefined && (task.by === null || actorText(task.by.toLowerCase()) !== actorText(actor)))
+      return false;
     if (object === undefined && wanted.length === 0) return true;
     const values = [...valuesOf(task), ...valuesOf(event)];
     // The result of a migration names its hosts.

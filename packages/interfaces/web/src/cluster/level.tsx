@@ -41,7 +41,7 @@ export function LevelButton({ feature }: { readonly feature: Feature }) {
         {feature.title}: <strong>{level.label}</strong>
       </span>
       <ActButton needs="admin" variant="secondary" why={why} onAct={() => choose()}>
-        Change automation
+        Change mode
       </ActButton>
       {dialog}
     </span>

@@ -130,7 +130,9 @@ export function HighlightLayer({ lines, places }: LayerProps) {
     if (box === undefined) return [];
     const rack = drawing.layout.racks.find((one) => one.hosts.includes(host ?? label.device));
     const at = { x: centre(box).x, y: bottomOf(rack ?? box).y + (hasCurves ? lift : 0) };
-    return [{ kind, text, side: "below", at }];
+    // On a phone, the switch of the next rack is in that place.
+    const isTaken = drawing.layout.racks.some(({ x, y, width }) => y > at.y && x < at.x && at.x < x + width);
+    return [isTaken ? { kind, text, side: "above", at: { ...at, y: box.y } } : { kind, text, side: "below", at }];
   });
   return (
     <ViewportPortal>

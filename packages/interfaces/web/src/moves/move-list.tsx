@@ -6,6 +6,7 @@ import { duration } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";
 import { phaseTexts } from "./outcome-label.tsx";
 import "./move-list.css";
+import { actorText } from "@trunkline/model";
 
 const shownMoves = 3;
 
@@ -28,7 +29,7 @@ export function MoveList({ of }: { readonly of: { readonly vm: string } | { read
                   {report?.measured?.downtimeMs !== undefined && `, downtime ${duration(report.measured.downtimeMs)}`}
                 </span>
                 <span className="tl-subtle">
-                  <Age at={createdAt} />, {request.asked.by}
+                  <Age at={createdAt} />, {actorText(request.asked.by)}
                 </span>
               </li>
             ))}

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client, DiskMove } from "@trunkline/api";
 import { isCancellable, isDiskMoveCancellable } from "@trunkline/migration";
-import { TrunklineError, commandLine, hostName, listText, tableLines } from "@trunkline/model";
+import { actorText, TrunklineError, commandLine, hostName, listText, tableLines } from "@trunkline/model";
 import type { WaitReason } from "@trunkline/model";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import { withClient } from "../../access/open-client.ts";
@@ -139,7 +139,7 @@ async function list(options: ListOptions): Promise<void> {
         { title: "FROM", value: (row) => (isOfDisk(row) ? placeText(row.request.plan.from) : row.request.source) },
         { title: "TO", value: targetOf },
         { title: "STATE", value: (row) => phaseText(row.state.phase) },
-        { title: "BY", value: (row) => row.request.asked.by, isDetail: true },
+        { title: "BY", value: (row) => actorText(row.request.asked.by), isDetail: true },
         { title: "STARTED", value: (row) => localTime(row.createdAt) },
         { title: "DURATION", value: (row) => duration(row.report?.measured?.moveMs), isNumber: true },
         { title: "DOWNTIME", value: (row) => duration(pauseOf(row)), isNumber: true },

@@ -75,7 +75,7 @@ test("failover and standby explain their levels before they change", async () =>
   // The same function on its own page.
   await page.goto("/power");
   await page.getByText("Standby: Automatic").waitFor();
-  await page.getByRole("button", { name: "Change automation" }).click();
+  await page.getByRole("button", { name: "Change mode" }).click();
   await dpm.getByRole("radio", { name: "Off" }).check();
   await dpm.getByRole("button", { name: "Apply" }).click();
   await page.getByText("Standby: Off").waitFor();

@@ -17,6 +17,7 @@ import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { useSpan } from "./time-filter.tsx";
+import { actorText } from "@trunkline/model";
 
 /** Names of the filters in the address. */
 const filters = ["find", "show", "about", "by", "time", "from", "to"] as const;
@@ -99,7 +100,7 @@ const columns: readonly Column<NestedTask>[] = [
   { title: "Time", cell: ({ task }) => <LogTime at={task.at} /> },
   { title: "Task or event", cell: (row) => <NestedTitle of={row} /> },
   { title: "Object", cell: ({ task }) => <ObjectLink object={task.object} /> },
-  { title: "User", cell: ({ task }) => task.by ?? "" },
+  { title: "User", cell: ({ task }) => actorText(task.by ?? "") },
   { title: "Status", cell: ({ task }) => <State of={task} /> },
   { title: "Details", cell: ({ task }) => <Result of={task} /> },
   {

@@ -1,6 +1,6 @@
 import { useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { commandLine, hostName } from "@trunkline/model";
+import { actorText, commandLine, hostName } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
@@ -47,7 +47,7 @@ function EvacuationStatus({ status, isManaged }: { readonly status: Status; read
             <span className={hasBar ? "tl-spoken" : undefined}>
               {moved} of {plural(all, "VM")} migrated.{" "}
             </span>
-            Started by {requestedBy}.{staying > 0 && ` ${plural(staying, "VM")} not running, not migrated.`}
+            Started by {actorText(requestedBy)}.{staying > 0 && ` ${plural(staying, "VM")} not running, not migrated.`}
           </p>
           <EvacuatedVms host={host} vms={vms} />
         </>

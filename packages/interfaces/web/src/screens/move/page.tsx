@@ -23,7 +23,7 @@ import { Path } from "./path.tsx";
 import { Chart } from "../../charts/chart.tsx";
 import { duration, gibibytes, megabits, dataSize } from "../../show/units.ts";
 import { ratesOf, remainingCurve } from "./curve.ts";
-import { networkFacts } from "@trunkline/model";
+import { actorText, networkFacts } from "@trunkline/model";
 import { FactTiles } from "../../moves/fact-tiles.tsx";
 
 type Move = AnswerOf<"moves.show">;
@@ -52,7 +52,8 @@ function Shows({ move }: { readonly move: Move }) {
         title={`${request.vmName}: ${request.source} → ${request.target}`}
         beside={
           <>
-            <OutcomeLabel state={state} report={report} /> Started by {request.asked.by} <Age at={createdAt} />
+            <OutcomeLabel state={state} report={report} /> Started by {actorText(request.asked.by)}{" "}
+            <Age at={createdAt} />
           </>
         }
       >

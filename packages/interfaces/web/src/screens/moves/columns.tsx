@@ -12,6 +12,7 @@ import { useMay } from "../../session/session.ts";
 import { Age } from "../../show/age.tsx";
 import { duration, percent, dataSize } from "../../show/units.ts";
 import type { Column } from "../../table/data-table.tsx";
+import { actorText } from "@trunkline/model";
 
 export type Move = AnswerOf<"moves.show">;
 
@@ -28,13 +29,14 @@ const origins = {
   operator: "",
   evacuation: "maintenance",
   update: "host update",
-  drs: "balance",
-  dpm: "power",
+  drs: "balancing",
+  dpm: "standby",
 } as const;
 
 const askedBy: Column<Move> = {
   title: "Started by",
-  cell: ({ request: { asked } }) => (asked.origin === "operator" ? asked.by : `${asked.by}, ${origins[asked.origin]}`),
+  cell: ({ request: { asked } }) =>
+    asked.origin === "operator" ? asked.by : [...new Set([actorText(asked.by), origins[asked.origin]])].join(", "),
 };
 
 export const currentColumns: readonly Column<Move>[] = [

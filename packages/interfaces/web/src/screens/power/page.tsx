@@ -15,6 +15,7 @@ import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import { PowerHosts } from "./power-hosts.tsx";
 import { Stack } from "../../controls/columns.tsx";
+import { Brief } from "../../controls/brief.tsx";
 
 export function Page() {
   const power = useAnswer("power.plan", {}, { everyMs: limits.slowRefreshMs });
@@ -69,7 +70,7 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
               ["Memory assigned", change(percent(before.memoryRatio), percent(after.memoryRatio))],
             ]}
           />
-          <p className="tl-subtle">{sentence(outlook.basis)}</p>
+          <Brief short="Basis of the forecast">{sentence(outlook.basis)}</Brief>
         </Panel>
       </Panels>
       <Panel title="Recommendations">

@@ -21,7 +21,7 @@ const fields = [
   },
   {
     name: "automation",
-    label: "Automation",
+    label: "Balancing",
     options: [
       ["full", "Full"],
       ["partial", "Partial (rules only)"],
@@ -30,7 +30,7 @@ const fields = [
   },
   {
     name: "power",
-    label: "Power",
+    label: "Standby",
     options: [
       ["off", "Off"],
       ["manual", "Manual"],
