@@ -162,7 +162,7 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   const load = capacityBps === null ? rateText(peakBps) : ratioText(peakBps / capacityBps);
   const figure = `${measured === null ? "" : "predicted "}${load} ${predicted.converges ? `for ${durationText(predicted.totalMs)}` : "without end"}`;
   if (worst?.severity === "warn") return { severity: "warn", figure, detail: faultOf(worst) };
-  if (capacityBps === null) return { ...unknown(`${link}, whose capacity is unknown`, steps.capacity), figure };
+  if (capacityBps === null) return { ...unknown(`${link}, of unknown capacity`, steps.capacity), figure };
   const where = `${link} (${rateText(capacityBps)})`;
   if (beforeBps === null) return { ...unknown(`${where}; other traffic is not measured`, steps.controller), figure };
   if (worst !== undefined) return { ...unknown(worst.message, worst.fix ?? steps.switches), figure };

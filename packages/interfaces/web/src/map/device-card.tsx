@@ -97,7 +97,9 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
       >
         <span className="tl-device__head">
           <strong>{texts?.title ?? placed.name}</strong>
-          <span className="tl-subtle">{note ?? status ?? (summary === undefined && kind)}</span>
+          <span className="tl-subtle" title={texts?.note}>
+            {note ?? status ?? (summary === undefined && kind)}
+          </span>
         </span>
         {summary !== undefined && (
           <>

@@ -29,3 +29,13 @@ it("without switches, the map joins the hosts to their networks, and marks the m
   const red = missingNetworks(index, matrix).flatMap((highlight) => highlight.links);
   expect(links.filter(({ id }) => red.includes(id)).map(({ a }) => a.device)).toEqual(["h3"]);
 });
+
+it("an untagged network names the gateway that its VMs use", () => {
+  const rates = { sentBps: 1e6, receivedBps: 0 };
+  const peers = [{ kind: "routed", name: "10.9.0.1", nextHop: "used", ...rates, steady: rates }];
+  const gateways = ["used", "other"].map((mac) => ({ mac, address: null, vlan: null }));
+  const measured = { vms: [{ name: "vm1", host: "h1", rates, peers }], gateways, cards };
+  const sampled = indexFabric({ ...index.fabric, measured } as unknown as typeof index.fabric);
+  const { texts } = drawingOf(sampled, matrix, { isSummary: true, isNarrow: false });
+  expect([...texts.values()]).toContainEqual({ title: "br0", note: "gateway used" });
+});

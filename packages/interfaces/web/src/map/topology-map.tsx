@@ -173,7 +173,7 @@ function Canvas({ isPicture = false }: MapProps) {
       onKeyDown={walk}
       inert={isPicture}
       data-dense={drawing.isDense}
-      style={isNarrow ? { height: "auto", aspectRatio: width / height } : {}}
+      style={isNarrow ? { width: "100%", height: "auto", maxHeight: height, aspectRatio: width / height } : {}}
     >
       <ReactFlow
         nodes={nodes}

@@ -23,6 +23,8 @@ import { SizePanel } from "./size-panel.tsx";
 
 const addCommand = "trunkline host add root@HOST";
 
+const nameOrder = new Intl.Collator("en", { numeric: true });
+
 export function Page() {
   const hosts = useAnswer("hosts.list", {});
   const address = useAddress();
@@ -91,7 +93,7 @@ const actionsOf = (host: HostObservation) => [
 
 /** Hosts with the same state are sorted by name, so that rows do not move while figures change. */
 const byProblem = (one: HostObservation, other: HostObservation): number =>
-  problemRank(other) - problemRank(one) || one.name.localeCompare(other.name);
+  problemRank(other) - problemRank(one) || nameOrder.compare(one.name, other.name);
 
 const problemRank = ({ reach, quarantine, maintenance }: HostObservation): number =>
   reach.kind === "unreachable" ? 3 : quarantine !== undefined ? 2 : maintenance === "no" ? 0 : 1;

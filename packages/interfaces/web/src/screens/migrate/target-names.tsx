@@ -24,13 +24,16 @@ function selected(search: URLSearchParams, { from, to, match }: NetworkChoice): 
   return chosen?.slice(from.length + 1) ?? match ?? to;
 }
 
+/** The rendered address lags behind, so a quick second choice would undo the first. */
+const latestSearch = (): URLSearchParams => new URLSearchParams(window.location.search);
+
 export function TargetNames({ plain }: { readonly plain: MovePreview }) {
   const { target, networkChoices = [], outcome } = plain;
   const [search, setSearch] = useSearchParams();
   const [isOpen, setOpen] = useState(outcome === "refused" || search.has("network") || search.has("storage"));
   const pools = useAnswer("storage.pools", {}, { everyMs: limits.slowRefreshMs, enabled: isOpen });
   const set = (name: "network" | "storage", values: readonly string[]): void => {
-    const next = new URLSearchParams(search);
+    const next = latestSearch();
     next.set("target", target);
     // The user has accepted the checks of the previous choice only.
     for (const outdated of [name, "accept"]) next.delete(outdated);
@@ -38,7 +41,12 @@ export function TargetNames({ plain }: { readonly plain: MovePreview }) {
     setSearch(next, { replace: true });
   };
   const connect = (from: string, to: string): void =>
-    set("network", [...search.getAll("network").filter((pair) => !pair.startsWith(`${from}=`)), `${from}=${to}`]);
+    set("network", [
+      ...latestSearch()
+        .getAll("network")
+        .filter((pair) => !pair.startsWith(`${from}=`)),
+      `${from}=${to}`,
+    ]);
   const pool = search.get("storage") ?? "";
   const usable = (pools.data?.items ?? []).filter(
     ({ hosts, isActive, type }) => hosts.includes(target) && isActive && isPoolOfFiles(type),
