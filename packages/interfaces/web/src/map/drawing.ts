@@ -32,8 +32,8 @@ export interface DrawingOptions {
 
 type Network = NetworkMatrix["networks"][number];
 
-const networkDevice = ({ id }: Network): string => `network ${id}`;
-export const networkLink = (network: Network, host: string): string => `${networkDevice(network)} ${host}`;
+const networkDevice = ({ id }: Pick<Network, "id">): string => `network ${id}`;
+export const networkLink = (network: Pick<Network, "id">, host: string): string => `${networkDevice(network)} ${host}`;
 
 export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined, options: DrawingOptions): Drawing {
   const { isSummary, isNarrow } = options;

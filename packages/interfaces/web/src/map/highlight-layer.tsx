@@ -46,6 +46,8 @@ function arrowOn({ from, to }: Line): string {
   return `translate(${x} ${y}) rotate(${(Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI})`;
 }
 
+const moreText = (count: number): string => (count === 0 ? "" : `\nand ${count} more`);
+
 interface BandProps {
   readonly kind: Highlight["kind"];
   readonly d: string;
@@ -116,7 +118,9 @@ export function HighlightLayer({ lines, places }: LayerProps) {
   const arrowsOf = ({ arrows = [] }: Highlight): readonly string[] =>
     arrows.flatMap(({ link, from }) => {
       const line = lines.get(link);
-      return line === undefined ? [] : arrowOn(figures.get(link)?.a === from ? line : { from: line.to, to: line.from });
+      // The link to a network has no figures, and begins at its host.
+      const isForward = figures.has(link) ? figures.get(link)?.a === from : hosts.has(from);
+      return line === undefined ? [] : arrowOn(isForward ? line : { from: line.to, to: line.from });
     });
   const hasCurves = highlights.some(({ links, ends }) => ends !== undefined && !links.some((link) => lines.has(link)));
   const labels = highlights.flatMap(({ kind, label }) => {
@@ -149,7 +153,7 @@ export function HighlightLayer({ lines, places }: LayerProps) {
             {own.slice(0, most).map(({ kind, text }, at) => (
               <span key={`${at} ${kind}`} data-kind={kind}>
                 {text}
-                {at === most - 1 && own.length > at + 1 && `\nand ${own.length - at - 1} more`}
+                {at === most - 1 && moreText(own.slice(most).filter((hidden) => hidden.kind === kind).length)}
               </span>
             ))}
           </div>

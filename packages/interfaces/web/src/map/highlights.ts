@@ -1,6 +1,7 @@
 /** What stands out on the map: missing networks, trombones, migrations and full links. Everything else stays grey. */
 import { busyLinks, flowPath, linkId, memoryPath, possibleCrossings } from "@trunkline/fabric";
 import type { FabricIndex, Flow, Placement, TrombonePath, LinkOnMap } from "@trunkline/fabric";
+import { migrationNetworkId } from "@trunkline/migration";
 import { grouped, rateText } from "@trunkline/model";
 import type { NetworkMatrix } from "@trunkline/model";
 import { limits } from "../limits.ts";
@@ -140,7 +141,12 @@ export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly 
   return [...grouped(copies, ({ source }) => source).values()].flatMap((own) =>
     own.map(({ name, source, target, note = "" }, at): Highlight => {
       const text = own.length === 1 ? `${name} → ${target} ${note}` : `${own.length} VMs migrate from ${source}`;
-      const arrows = possibleCrossings(memoryPath(index, source, target));
+      // The map has either the links of the switches, or those of the migration network.
+      const arrows = [
+        ...possibleCrossings(memoryPath(index, source, target)),
+        { link: networkLink({ id: migrationNetworkId }, source), from: source },
+        { link: networkLink({ id: migrationNetworkId }, target), from: "" },
+      ];
       return {
         kind: "copy",
         links: arrows.map(({ link }) => link),
