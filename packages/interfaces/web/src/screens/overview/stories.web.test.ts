@@ -55,13 +55,10 @@ test("pages, commands and API give the same figures for a migration and for its 
 
   const batch = await service.command("migrate", "app-01", "db-01", "--to", "edsger", "--dry-run");
   await page.goto("/migrate?vm=app-01&vm=db-01&target=edsger");
-  const together = /^ +VLAN +VLAN 10[^]*^ +Uplink +up to \d+ %[^]*^ +Gateway +(\+.* between the sites):/m.exec(
-    batch,
-  )?.[1];
-  await page
-    .locator(".tl-tiles")
-    .getByText(together ?? batch)
-    .waitFor();
+  const together = "1.73 Gbit/s between the sites";
+  expect(batch).toMatch(/^ +VLAN +VLAN 30 and VLAN 10 arrive[^]*^ +Uplink +up to \d+ %[^]*^ +Gateway /m);
+  expect(batch).toContain(together);
+  for (const place of [".tl-tiles", ".tl-labels"]) await page.locator(place).getByText(together).waitFor();
 
   for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
   await page.goto("/");
