@@ -68,7 +68,7 @@ describe.skipIf(process.getuid?.() !== 0)("measured traffic without a fabric doc
     await expect.poll(async () => (await trafficOf("web1")).explainedRatio, patiently).toBeGreaterThan(0.85);
     expect(await trombones()).toEqual([]);
     expect(await recommended()).toEqual([]);
-    expect(await show("migrate", "web1", "--to", "kvm2", "--dry-run")).toMatch(/adds .* between the sites/);
+    expect(await show("migrate", "web1", "--to", "kvm2", "--dry-run")).toMatch(/Gateway +\+.* between the sites/);
     // The hosts' cards are much faster than the link between the switches.
     const { predicted } = JSON.parse(
       await show("migrate", "web1", "--to", "kvm2", "--dry-run", "--transport", "plain", "--json"),
