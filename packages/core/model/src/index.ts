@@ -79,3 +79,4 @@ export * from "./text/status-text.ts";
 export * from "./setup-steps.ts";
 export * from "./incidents.ts";
 export * from "./text/actor-text.ts";
+export * from "./hosts/migration-settings.ts";

@@ -48,7 +48,7 @@ export interface InventoryHost {
    * return "unknown".
    */
   readonly shell?: readonly string[];
-  /** Maximum number of parallel moves. Default: two in and two out. */
+  /** Maximum number of parallel moves. Default: the setting `migration.concurrent`. */
   readonly moveBudget?: { readonly in?: number; readonly out?: number };
   /** Power controls, in order of preference. Without any, the host is never switched off. */
   readonly power?: readonly PowerAccess[];
@@ -88,6 +88,9 @@ export interface MigrationEndpoint extends Omit<MigrationInterface, "address"> {
   readonly queue?: boolean;
   /** Whether VMs may come or leave by post-copy, which loses the VM if either host fails. Default: `asked`. */
   readonly postCopy?: PostCopyPolicy;
+  /** These two replace the settings of the cluster for migrations from and to this host. */
+  readonly connections?: number;
+  readonly maxDowntimeMs?: number;
   /** Encryption of migration traffic. Default: `off`. */
   readonly tls?: StreamSecurity;
   /** The name in the host's certificate, if it is neither the address nor the host's name in the inventory. */

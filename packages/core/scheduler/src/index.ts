@@ -87,3 +87,4 @@ export { choiceText, provenFirst, worseText } from "./placement/choice.ts";
 export { hasTrafficRoutes, withFabric } from "./placement/traffic-costs.ts";
 export { areAllVmsKnown, withMatchingVms, withMissingVms } from "./rules/members.ts";
 export { slowDisksOf } from "./balance/slow-disks.ts";
+export { hostsWithSlots, isQuietVm, lowCpuRatio } from "./admission/host-slots.ts";

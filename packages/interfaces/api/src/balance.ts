@@ -11,4 +11,10 @@ export const balanceQuery = z.strictObject({
       "Minimum benefit of a recommended migration. 1: only migrations that `must` rules require. 5: every migration with a small benefit. Default: the setting `balance.threshold`.",
     ),
   maxMoves: wholeNumber(0, limits.batchMoves).default(limits.batchMoves).describe("Maximum number of migrations."),
+  measure: z
+    .enum(["first", "later"])
+    .default("first")
+    .describe(
+      "`later`: answers at once, and measures busy guests in the background. Ask again while `isIncomplete` is true.",
+    ),
 });

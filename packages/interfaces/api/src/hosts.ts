@@ -58,6 +58,18 @@ export const newHostSchema = z.strictObject({
 
 export const migrationAddressBody = z.strictObject({ address: text.describe("An IP address that the host has.") });
 
+const hostSetting = (max: number, what: string) =>
+  z.int().min(0).max(max).optional().describe(`${what} 0: as the cluster. Absent: unchanged.`);
+
+export const migrationSettingsBody = z.strictObject({
+  connections: hostSetting(
+    limits.connectionsMax,
+    "TCP connections for each migration. With several, a failed migration can crash the VM before QEMU 11.0.",
+  ),
+  maxDowntimeMs: hostSetting(limits.downtimeMsMax, "Longest pause of a guest."),
+  concurrent: hostSetting(64, "Concurrent migrations from the host, and to it."),
+});
+
 const nameChanges = (name: z.ZodString) =>
   z
     .array(

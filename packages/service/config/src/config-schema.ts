@@ -130,6 +130,24 @@ export const configSchema = z
           .describe(
             "Encryption of all live migrations between libvirt hosts. Hosts and single migrations can only be stricter. Needs certificates on the hosts.",
           ),
+        connections: whole(
+          0,
+          32,
+          0,
+          "TCP connections for each migration. Several fill links above 10 Gbit/s, but before QEMU 11.0 the VM can crash if such a migration fails. 0: several only where this is safe.",
+        ),
+        maxDowntimeMs: whole(
+          0,
+          600_000,
+          0,
+          "Longest pause of a guest. A longer pause lets busy guests migrate with less throttling. 0: 300 ms, and more between distant hosts.",
+        ),
+        concurrent: whole(
+          0,
+          64,
+          0,
+          "Concurrent migrations from one host, and to one host. 0: two to eight, depending on the link, the idle processors and the load of the guests.",
+        ),
       })
       .prefault({})
       .describe("Rules for every migration; trunkline help security explains the certificates."),

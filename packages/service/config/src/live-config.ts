@@ -37,6 +37,9 @@ type Group = (typeof groups)[number];
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
 export const changeable: ReadonlySet<string> = new Set([
   "migration.tls",
+  "migration.connections",
+  "migration.maxDowntimeMs",
+  "migration.concurrent",
   "balance.automation",
   "balance.threshold",
   "balance.maxMoves",

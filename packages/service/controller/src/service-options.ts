@@ -33,7 +33,7 @@ export interface ServiceOptions {
   readonly failover?: FailoverConfig;
   /** If absent, disks move only on request. */
   readonly storage?: StorageSettings;
-  readonly migration?: Pick<AutomationPolicy, "tls">;
+  readonly migration?: MigrationSettings;
   /** If absent, resource pools affect only placement. */
   readonly pools?: PoolSettings;
   /** If absent, traffic is not sampled. */

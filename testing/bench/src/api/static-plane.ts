@@ -64,6 +64,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       add: refuse,
       setMigrationAddress: refuse,
       names: (host) => ({ host, isDeclared: false }),
+      setMigrationSettings: refuse,
       setNames: refuse,
       remove: refuse,
       previewEvacuation: refuse,

@@ -7,9 +7,14 @@ import type { MoveFacts } from "./facts.ts";
 import { leavesProvenVlan } from "./network/vlan-trunked.ts";
 
 /** Load balancing and standby are optional, so they risk neither the VM nor a network that is known to work. */
-export function withoutOptionalRisks(facts: MoveFacts, checks: readonly CheckResult[]): readonly CheckResult[] {
+export function withoutOptionalRisks(
+  facts: MoveFacts,
+  checks: readonly CheckResult[],
+  allowsParallel = false,
+): readonly CheckResult[] {
   return checks.map((check) =>
-    isRisk(check) || (check.rule === "vlan-trunked" && check.severity === "unknown" && leavesProvenVlan(facts))
+    (isRisk(check) && !(allowsParallel && check.rule === "parallel-failure")) ||
+    (check.rule === "vlan-trunked" && check.severity === "unknown" && leavesProvenVlan(facts))
       ? {
           ...check,
           severity: "block",

@@ -257,6 +257,7 @@ const recoveryFailed = (why: string): string =>
 function endOn(state: Reconciling, runsOn: VmLocation, why?: string): Step {
   if (state.cause.kind === "cancel" && runsOn === "source") return to({ phase: "cancelled" });
   const failure = failureOf(state.cause);
+  if (failure.code === "move.refused" && runsOn === "source") return to({ phase: "refused", failure });
   const message = why === undefined ? failure.message : `${failure.message}; ${why}`;
   return to({ phase: "failed", runsOn, failure: { ...failure, message }, alarm: state.alarm });
 }

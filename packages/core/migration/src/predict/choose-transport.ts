@@ -148,6 +148,7 @@ function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenT
   const { input, idle, hasRelayFailed = false } = question;
   if (hasRelayFailed) return "the VM's last migration failed with a relay";
   if (knownRateBps(input) === undefined) return "the rate of the link is not known yet";
+  if (mayBeLimitedByHosts(input)) return "the processors may limit the copy, not the link";
   const [linkBps, compression] = [relayWireBps(input), relayCompressionOf(question)];
   if (compression.bps < linkBps * leastGain) return "compression is not faster than this link";
   if (compression.ratio < leastGain && input.disks === undefined) return hardlyCompressed;
@@ -159,6 +160,14 @@ function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenT
   if ((input.disks?.boundBps ?? Infinity) < (input.disks?.count ?? 1) * leastRelayedDiskBps)
     return "at this rate limit, compression would delay the guest's writes to its disks";
   return { kind: "relay", connections: 1, reason: bottleneckText(linkBps), compression };
+}
+
+/** A fast copy that stays below the capacity of its link has probably waited for processors. A relay would need more of them. */
+function mayBeLimitedByHosts(input: PredictionInput): boolean {
+  const bps = relayWireBps(input);
+  return (
+    bps >= leastConnectionBps && bps * leastGain < Math.min(input.rateBps ?? Infinity, input.windowBps ?? Infinity)
+  );
 }
 
 const relayWireBps = (input: PredictionInput): number =>

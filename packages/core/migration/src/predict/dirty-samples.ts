@@ -53,6 +53,12 @@ export function withHiddenRate(samples: readonly DirtySample[]): readonly DirtyS
   return overMs < first.overMs ? [{ overMs, bytes: first.bytes }, ...samples] : samples;
 }
 
+/** The worst guest: it rewrites all its memory as fast as a processor can. */
+export function fastestWrites(memoryMiB: number): DirtySample {
+  const bytes = memoryMiB * 2 ** 20;
+  return { overMs: bytes / mostBytesPerMs, bytes };
+}
+
 export function closerSamples(maxDowntimeMs: number, longMs: number): readonly number[] {
   const downtimeSampleMs = Math.min(Math.max(maxDowntimeMs, shareMs), firstSampleMs);
   return [

@@ -12,7 +12,7 @@ const leastMs = 500;
  */
 const assumed = { ratio: 2, threadBps: { zstd: 1.2e9, relay: 2.4e9 } } as const;
 /** No processor is this slow, so a slower connection was limited by the network. */
-const leastConnectionBps = 1e9;
+export const leastConnectionBps = 1e9;
 /** A smaller gain is within the scatter of the measurements. */
 export const leastGain = 1.15;
 const saturatedShare = 0.8;
@@ -21,17 +21,20 @@ interface FirstRound {
   readonly memoryBps: number;
   readonly wireBps: number;
   readonly connections: number;
+  readonly sharedBy: number;
   readonly boundBps: number;
   readonly isCompressed: boolean;
 }
 
 function firstRoundOf(move: FinishedMove): readonly FirstRound[] {
-  const { copy, connections = 1 } = move;
+  const { copy, connections = 1, sharedBy = 1 } = move;
   if (copy === undefined || copy.firstRoundBytes < leastBytes || copy.firstRoundMs < leastMs) return [];
   const { firstRoundBytes, firstRoundMs, compressedBytes } = copy;
   const bpsOf = (bytes: number): number => (bytes * 8 * 1000) / firstRoundMs;
   const rates = { memoryBps: bpsOf(firstRoundBytes), wireBps: bpsOf(compressedBytes ?? firstRoundBytes) };
-  return [{ ...rates, connections, boundBps: lowestLimitOf(move), isCompressed: compressedBytes !== undefined }];
+  return [
+    { ...rates, connections, sharedBy, boundBps: lowestLimitOf(move), isCompressed: compressedBytes !== undefined },
+  ];
 }
 
 const timedRounds = (moves: readonly FinishedMove[]): readonly FirstRound[] =>
@@ -59,8 +62,8 @@ export function compressionSpeedOf(
 ): number {
   const rounds = timedRounds(moves).filter(({ isCompressed }) => isCompressed);
   const speedOf = ({ memoryBps, connections }: FirstRound): number => memoryBps / connections;
-  const isLimitedByHost = ({ wireBps, boundBps }: FirstRound): boolean =>
-    wireBps < Math.min(boundBps, linkBps) * saturatedShare;
+  const isLimitedByHost = ({ wireBps, boundBps, sharedBy }: FirstRound): boolean =>
+    wireBps < Math.min(boundBps, linkBps / sharedBy) * saturatedShare;
   const measured = median(rounds.filter(isLimitedByHost).map(speedOf)) ?? assumed.threadBps[kind];
   return Math.max(measured, ...rounds.filter((round) => !isLimitedByHost(round)).map(speedOf));
 }

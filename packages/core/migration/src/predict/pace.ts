@@ -22,6 +22,8 @@ export interface FinishedMove {
   readonly memoryMiB?: number;
   /** Default 1. */
   readonly connections?: number | undefined;
+  /** Mean number of moves on the same link, including this one. Default 1. */
+  readonly sharedBy?: number;
 }
 
 export interface Pace {
@@ -65,7 +67,9 @@ export function paceOf(moves: readonly FinishedMove[]): Pace {
   // A rate below its limit shows how fast the path is. A rate at its limit shows how exactly the limit is kept.
   // A compressed copy may have waited for processors, so it shows only that the path is at least this fast.
   const uncompressed = moves.filter(({ copy }) => copy?.compressedBytes === undefined).flatMap(rateOf);
-  const unbound = uncompressed.flatMap(({ bps, lowestBps }) => (bps < lowestBps * reachedShare ? [bps] : []));
+  const unbound = uncompressed.flatMap(({ bps, lowestBps, sharedBy }) =>
+    bps < lowestBps * reachedShare ? [bps * sharedBy] : [],
+  );
   const bound = rates.flatMap(({ bps, boundBps, wasRaised }) =>
     !wasRaised && bps >= boundBps * reachedShare ? [bps / boundBps] : [],
   );
@@ -133,6 +137,7 @@ interface ReachedRate {
   readonly boundBps: number;
   readonly lowestBps: number;
   readonly wasRaised: boolean;
+  readonly sharedBy: number;
 }
 
 /** The limit of a running copy follows other traffic, other migrations and the administrator. */
@@ -151,7 +156,7 @@ function rateOf(move: FinishedMove): readonly ReachedRate[] {
     return [];
   const bps = ((copy.compressedBytes ?? copy.firstRoundBytes) * bitsPerByte * msPerS) / copy.firstRoundMs;
   const wasRaised = (copy.highestLimitBps ?? 0) * reachedShare > maxRateBps;
-  return [{ bps, boundBps: maxRateBps, lowestBps: lowestLimitOf(move), wasRaised }];
+  return [{ bps, boundBps: maxRateBps, lowestBps: lowestLimitOf(move), wasRaised, sharedBy: move.sharedBy ?? 1 }];
 }
 
 /** Time in which QEMU finds that the unused memory of a VM is empty. */

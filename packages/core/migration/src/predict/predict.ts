@@ -109,6 +109,8 @@ export function predict(input: PredictionInput): Prediction {
     low: Math.round(Math.min(pick(good), pick(likely))),
     high: Math.round(Math.max(pick(bad), pick(likely))),
   });
+  const durations = range(({ totalMs }) => totalMs);
+  const slowMs = bad.totalMs + bad.run.copyMs * (rate.bps / (rate.slowBps ?? rate.bps) - 1);
   return {
     totalMs: Math.round(likely.totalMs),
     downtimeMs: Math.round(likely.downtimeMs),
@@ -117,7 +119,7 @@ export function predict(input: PredictionInput): Prediction {
     converges: likely.run.converges,
     basis: [memory.basis, ...compressionBasis(input), dirty.basis, rate.basis, costsBasis(pace)].join("; "),
     ranges: {
-      totalMs: range(({ totalMs }) => totalMs),
+      totalMs: { ...durations, high: Math.round(Math.max(durations.high, slowMs)) },
       downtimeMs: range(({ downtimeMs }) => downtimeMs),
       bytes: range(({ run }) => run.bytes),
     },
@@ -249,6 +251,8 @@ function cpuShareOf({ dirtied = [] }: PredictionInput): number {
 interface KnownRate extends Known {
   readonly bps: number;
   readonly limitedBy?: RateLimit;
+  /** Rate of a single earlier copy that was slower. It only widens the range of the duration. */
+  readonly slowBps?: number | undefined;
 }
 
 /**
@@ -284,15 +288,17 @@ function withinThreads(rate: KnownRate, { connectionBps }: Pace, { connections =
   // A rate limit is not kept exactly, so a link of the same speed stays the limit.
   if (bps * (1 + uncertainty.givenBound) >= rate.bps) return rate;
   const basis = `${mbit(bps)} Mbit/s, as much as QEMU sends over ${countText(connections, "connection")}`;
-  return { bps, doubt: uncertainty.connection, basis, limitedBy: "way" };
+  return { ...rate, bps, doubt: uncertainty.connection, basis, limitedBy: "way" };
 }
 
 function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: PredictionInput): KnownRate {
-  const isLearned = pace.unboundMoves > 0;
+  // One slow copy may have met congestion, so only a second one overrules a known capacity.
+  const isLearned = pace.unboundMoves > (boundBps === undefined ? 0 : 1);
   const bound = boundBps === undefined ? Number.POSITIVE_INFINITY : boundBps * pace.boundShare;
   if (bound <= pace.rateBps || (!isLearned && boundBps !== undefined))
     return {
       bps: bound,
+      slowBps: pace.unboundMoves > 0 && pace.rateBps < bound ? pace.rateBps : undefined,
       doubt: pace.moves > 0 ? uncertainty.learnedBound : uncertainty.givenBound,
       basis: `${mbit(boundBps ?? 0)} Mbit/s ${isShare ? "available on the links" : "as the limit of the slowest link or of the migration"}`,
       limitedBy: isShare ? "share" : "bound",

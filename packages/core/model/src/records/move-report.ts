@@ -116,6 +116,9 @@ export interface CopyPoint extends RecordOf<typeof copyPointSchema> {}
 
 const measured = z.object({
   moveMs: z.number().describe("Time from the first to the last call to libvirt, without the checks."),
+  savedByCompressionMs: figure.describe(
+    "Time that compression saved in the first round, compared with a plain copy at the rate of the path. Negative: it took longer.",
+  ),
   ...transferFigures.shape,
   ...clientFigures.partial().shape,
   switchLearnedMs: figure.describe(

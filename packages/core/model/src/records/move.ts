@@ -151,7 +151,7 @@ const transferPlan = z.object({
   linkBps: z
     .number()
     .optional()
-    .describe("Rate of the path without any limit. Only for the transport `relay`. Absent: unknown."),
+    .describe("Rate of the path without any limit. Only for compressed copies. Absent: unknown."),
   targetAddress: z
     .string()
     .optional()

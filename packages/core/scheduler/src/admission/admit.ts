@@ -3,7 +3,7 @@
  * its input.
  *
  * 1. A budget limits the number of moves and the bandwidth of a host or link. No start exceeds it. All running moves
- *    count, including unsettled ones.
+ *    count until their VM has arrived, including unsettled ones.
  * 2. A VM has one move at a time. Its moves start in the order of their requests, whatever their priority.
  * 3. Order of the queue: higher priority, then earlier request. A move that cannot start delays no other, except by
  *    rule 4.
@@ -147,6 +147,8 @@ export interface MoveInFlight extends MoveClaim {
    * its slots.
    */
   readonly isUnsettled?: boolean;
+  /** The VM runs on its target and is being verified. The move holds no slots. */
+  readonly hasArrived?: boolean;
 }
 
 export interface Admission {
@@ -173,6 +175,7 @@ export function admit(input: AdmissionInput): Admission {
   const busy = new Map<VmId, MoveClaim>();
   for (const move of byId(input.inFlight)) {
     busy.set(move.vm, move);
+    if (move.hasArrived === true) continue;
     const rateBps = move.manager?.isHaManaged === true ? undefined : move.maxRateBps;
     take(ledger.claimOf(move), move, rateBps, move.isUnsettled === true);
   }

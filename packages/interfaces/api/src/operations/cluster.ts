@@ -98,6 +98,17 @@ export const clusterOperations = operationsOf({
     answers: { 204: z.null() },
     errors: ["host.unknown", "host.declared", "host.invalid", "host.failed"],
   },
+  "hosts.migration-settings": {
+    method: "POST",
+    path: "/api/v1/hosts/:name/migration-settings",
+    role: "operator",
+    acts: "once-by-key",
+    summary: "Changes the settings of an added host for all migrations from and to it.",
+    params: hostParams,
+    body: migrationSettingsBody,
+    answers: { 204: z.null() },
+    errors: ["host.unknown", "host.declared"],
+  },
   "hosts.names": {
     method: "GET",
     path: "/api/v1/hosts/:name/names",

@@ -153,6 +153,10 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
     ["Duration", text(duration, moveMs, predicted?.totalMs)],
     ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
     ["Client outage", text(duration, clientGapMs)],
+    [
+      "Compression",
+      text((ms) => `${ms < 0 ? "cost" : "saved"} about ${duration(Math.abs(ms))}`, measured.savedByCompressionMs),
+    ],
     ...(verbose ? details : []),
   ]);
 }

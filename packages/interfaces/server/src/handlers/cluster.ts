@@ -50,6 +50,10 @@ export function clusterHandlers({
       await plane.hosts.setMigrationAddress(params.name, body.address, signal);
       return { status: 204, body: null };
     },
+    "hosts.migration-settings": async ({ params, body }) => {
+      await plane.hosts.setMigrationSettings(params.name, body);
+      return { status: 204, body: null };
+    },
     "hosts.names": async ({ params }) => ({ status: 200, body: plane.hosts.names(params.name) }),
     "hosts.set-names": async ({ params, body, signal }) => {
       await plane.hosts.setNames(params.name, body, signal);

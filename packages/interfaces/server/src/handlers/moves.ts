@@ -73,9 +73,12 @@ export function batchHandlers({ plane }: HandlerContext): HandlersOf<"batches"> 
 
 export function balanceHandlers({ plane }: HandlerContext): HandlersOf<"balance"> {
   return {
-    "balance.show": async ({ query, signal }) => ({
+    "balance.show": async ({ query: { measure, ...query }, signal }) => ({
       status: 200,
-      body: await plane.balance.plan({ ...query, checksMs: httpLimits.balanceChecksMs }, signal),
+      body: await plane.balance.plan(
+        { ...query, isQuick: measure === "later", checksMs: httpLimits.balanceChecksMs },
+        signal,
+      ),
     }),
   };
 }

@@ -18,7 +18,15 @@ export interface ShellOptions {
    * line with status 0 before the command has ended.
    */
   readonly needsFirstLineOnly?: boolean;
+  /** The command waits for packets, ends by itself, reads no input and prints only short lines. It must not delay others. */
+  readonly listens?: boolean;
+  /** The command changes nothing, so equal commands that have not started may share one run. */
+  readonly onlyReads?: boolean;
 }
+
+export const forReading = (shell: HostShell): HostShell => ({
+  run: async (command, options) => await shell.run(command, { ...options, onlyReads: true }),
+});
 
 export interface ShellResult {
   readonly status: number;

@@ -6,6 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { createInterface } from "node:readline";
 import { messageOf, shellWord } from "@trunkline/model";
 import type { ShellResult } from "../shell/host-shell.ts";
 import { systemRandom } from "../system/system-random.ts";
@@ -26,6 +27,7 @@ export class RemoteShell {
   #isOpen = true;
   #status: number | undefined;
   #isBusy = true;
+  #isTakenOver = false;
   #stderr = "";
   #reading: Reading | undefined;
 
@@ -71,7 +73,7 @@ export class RemoteShell {
   }
 
   take(): boolean {
-    if (!this.#isOpen || this.#isBusy) return false;
+    if (!this.#isOpen || this.#isBusy || this.#isTakenOver) return false;
     this.#isBusy = true;
     return true;
   }
@@ -89,6 +91,13 @@ export class RemoteShell {
     const line = `${fed}; printf '\\n${mark}' $?; printf '\\n${mark}' 0 >&2\n`;
     this.#child.stdin.write(line);
     return await answer;
+  }
+
+  /** Gives the shell to the caller permanently. Call it before the shell is ready. @returns a function that sends a script. */
+  takeOver(onLine: (line: string) => void): (script: string) => void {
+    this.#isTakenOver = true;
+    createInterface({ input: this.#child.stdout }).on("line", onLine);
+    return (script) => void this.#child.stdin.write(`${script}\n`);
   }
 
   retire(): void {

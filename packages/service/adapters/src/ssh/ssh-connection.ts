@@ -21,6 +21,7 @@ import { adapterLimits } from "../limits.ts";
 import { sshLimits } from "./limits.ts";
 
 export class SshConnection {
+  readonly commands: CommandQueue;
   readonly #name: string;
   readonly #destination: SshDestination;
   readonly #program: string;
@@ -34,6 +35,7 @@ export class SshConnection {
   #opening: Promise<void> | undefined;
 
   constructor(name: string, destination: SshDestination, program = "ssh") {
+    this.commands = new CommandQueue(name, this);
     this.#name = name;
     this.#destination = destination;
     this.#program = program;
@@ -74,11 +76,13 @@ export class SshConnection {
     return this.#shells.filter((shell) => shell.isOpen);
   }
 
-  async openShell(): Promise<RemoteShell> {
+  /** @param onStart is called before any command can take the shell. */
+  async openShell(onStart?: (shell: RemoteShell) => void): Promise<RemoteShell> {
     return await this.#logIn(
       () => {
         const [program = "", ...words] = this.prefix;
         const shell = new RemoteShell(program, words);
+        onStart?.(shell);
         this.#keep(shell);
         return shell;
       },

@@ -65,6 +65,8 @@ export const hostSchema = z.strictObject({
       ...migrationInterface,
       address: ipAddress.optional(),
       also: z.array(z.strictObject(migrationInterface)).max(7).optional(),
+      connections: z.int().min(1).max(32).optional(),
+      maxDowntimeMs: z.int().min(1).max(600_000).optional(),
       queue: z.boolean().optional(),
       postCopy: z.enum(["never", "asked", "allowed"]).optional(),
       tls: z.enum(["off", "opportunistic", "required"]).optional(),

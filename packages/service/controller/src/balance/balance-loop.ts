@@ -72,6 +72,7 @@ export class BalanceLoop implements BalancePlane {
   readonly #forecast: LoadForecast;
   readonly #diskWaits: DiskWaitWatch;
   #accepted: PreviewedMoves | undefined;
+  #refining: Promise<void> | undefined;
   #soon = new AbortController();
   #watching: Promise<void> | undefined;
 
@@ -92,7 +93,7 @@ export class BalanceLoop implements BalancePlane {
 
   async stop(): Promise<void> {
     this.#abortController.abort();
-    await this.#watching;
+    await Promise.all([this.#watching, this.#refining]);
   }
 
   /** @param accepted the migrations of a preview. The next plan makes these or none. */
@@ -105,11 +106,26 @@ export class BalanceLoop implements BalancePlane {
     const spec = { ...request, threshold: request.threshold ?? this.#options.settings.threshold };
     await this.#options.cluster.refreshLoads(signal);
     // Plans are shared, because every open balance page requests one after each migration.
-    return await this.#asked.ask(
-      `${spec.threshold} ${spec.maxMoves} ${spec.checksMs ?? ""}`,
+    const plan = await this.#asked.ask(
+      `${spec.threshold} ${spec.maxMoves} ${spec.checksMs ?? ""} ${spec.isQuick ?? ""}`,
       async (wanted) => await this.#planOf(spec, AbortSignal.any([wanted, this.#abortController.signal])),
       signal,
     );
+    if (spec.isQuick !== true) return plan;
+    if (plan.isIncomplete === true) this.#refining ??= this.#refine(spec);
+    return this.#refining === undefined ? plan : { ...plan, isIncomplete: true };
+  }
+
+  /** Makes the complete plan, whose measurements the next quick plans use. */
+  async #refine({ threshold, maxMoves }: BalanceSpec): Promise<void> {
+    const { signal } = this.#abortController;
+    await withOwnSignal(signal, async (own) => await this.#planOf({ threshold, maxMoves }, own)).catch(
+      (error: unknown) => {
+        if (!signal.aborted)
+          this.#options.log.warn(`could not measure the guests for the balance: ${messageOf(error)}`);
+      },
+    );
+    this.#refining = undefined;
   }
 
   /** @param rules replaces the current rules. @param only the migrations that the plan may contain. */

@@ -49,6 +49,23 @@ export interface BalanceOptions {
 
 export async function balancePlan(
   options: BalanceOptions,
+  spec: BalanceSpec,
+  signal: AbortSignal,
+): Promise<BalancePlan> {
+  let skipped = 0;
+  const dirtyRate =
+    spec.isQuick === true
+      ? options.dirtyRate.withoutWaiting(() => {
+          skipped += 1;
+        })
+      : options.dirtyRate;
+  const plan = await searchAndCheck(options, dirtyRate, spec, signal);
+  return skipped > 0 ? { ...plan, isIncomplete: true } : plan;
+}
+
+async function searchAndCheck(
+  options: BalanceOptions,
+  dirtyRate: DirtyRates,
   { threshold, maxMoves, checksMs = Infinity }: BalanceSpec,
   signal: AbortSignal,
 ): Promise<BalancePlan> {
@@ -58,7 +75,7 @@ export async function balancePlan(
   const isLate = (): boolean => world.clock.nowMs() - beganMs > checksMs && options.dirtyRate.lastLongMs > beganMs;
   const recent = await store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
   const restMs = options.settings?.restMs;
-  const context = { ...options, alongside: unfinished.admitted() };
+  const context = { ...options, dirtyRate, alongside: unfinished.admitted() };
   const verdicts = moveVerdicts(context, defaultMoveOptions, "drs");
   const input: BalanceInput = {
     snapshot,

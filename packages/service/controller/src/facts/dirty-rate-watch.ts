@@ -18,6 +18,8 @@ interface Measured {
 
 const isLong = ({ overMs }: DirtySample): boolean => overMs >= 2 * firstSampleMs;
 
+export type DirtyRates = Pick<DirtyRateWatch, "samplesOf" | "recall" | "measure">;
+
 export class DirtyRateWatch {
   /** End of the latest long measurement. */
   lastLongMs = -Infinity;
@@ -40,6 +42,19 @@ export class DirtyRateWatch {
   recall(vm: VmId): readonly DirtySample[] {
     const kept = this.#kept(vm).map(({ sample }) => sample);
     return kept.some(isLong) ? kept : this.samplesOf(vm);
+  }
+
+  /** Returns the samples for a plan that is due at once. It waits only for short measurements that begin right away. */
+  withoutWaiting(onSkipped: () => void): DirtyRates {
+    const { clock } = this.#world;
+    const lastStartMs = clock.nowMs() + firstSampleMs;
+    const kept = (vm: VmId): readonly DirtySample[] => this.#kept(vm).map(({ sample }) => sample);
+    const measure: DirtyRates["measure"] = async (host, vm, overMs, signal) => {
+      if (kept(vm).length === 0 && clock.nowMs() < lastStartMs) return await this.measure(host, vm, overMs, signal);
+      onSkipped();
+      return kept(vm);
+    };
+    return { samplesOf: kept, recall: kept, measure };
   }
 
   #kept(vm: VmId): readonly Measured[] {

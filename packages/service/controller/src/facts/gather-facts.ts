@@ -61,6 +61,7 @@ export interface MoveQuestion {
   readonly placements: Placements;
   readonly vlanProofs: VlanProofCache;
   readonly planView?: PlanView;
+  readonly mayListenLate?: boolean;
   readonly memoryOvercommit?: number | undefined;
   /** Stored data of the VM, set if its host does not answer. */
   readonly kept?: {
@@ -71,7 +72,11 @@ export interface MoveQuestion {
   };
 }
 
-export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, signal: AbortSignal): Promise<MoveFacts> {
+export async function gatherFacts(
+  world: InformedWorld,
+  spec: MoveQuestion,
+  signal: AbortSignal,
+): Promise<MoveFacts & LateFacts> {
   const sourceName = spec.vm.host;
   // A host that does not answer may be missing in the inventory.
   const source = spec.kept === undefined ? world.hypervisor(sourceName) : undefined;
@@ -99,6 +104,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
       reading: switches,
       renames: planned.then(({ renames }) => renames),
       vlanProofs: spec.vlanProofs,
+      mayListenLate: spec.mayListenLate,
       isPlanned: spec.planView !== undefined,
       ...(kept === undefined ? {} : { sourceIsSilent: silence }),
     },
@@ -144,12 +150,10 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
     kept?.disks ??
       Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal, renames))),
     hostNeedsFound(world, answering, vm, signal),
-    kept === undefined
-      ? testMigrationPath(world, [sourceName, spec.target], spec.alongside, signal)
-      : noMigrationNetwork(silence),
+    kept === undefined ? pathOf(world, spec, signal) : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
-    hostSettings(world, answering, vm, spec.stream, signal, renames),
+    hostSettings(spec.planView?.settings ?? world, answering, vm, spec.stream, signal, renames),
     parts === undefined || vm.snapshotCount === 0
       ? undefined
       : inspectSnapshots(parts, [sourceFiles, targetFiles], signal, renames),
@@ -180,7 +184,7 @@ export async function gatherFacts(world: InformedWorld, spec: MoveQuestion, sign
   const isMainNetwork = over.inventory === world.inventory;
   const shared = isMainNetwork && seen !== undefined ? spec.planView?.fabric : undefined;
   const placed = new Set(targetHost.known ? targetHost.value.vms.map((other) => other.id) : []);
-  const facts: MoveFacts = {
+  const facts: MoveFacts & LateFacts = {
     vm,
     source: sourceName,
     target: spec.target,
@@ -261,6 +265,16 @@ async function hostFactsOf(
   const facts = await (planView?.hosts === undefined ? read() : remembered(planView.hosts, host.host, read));
   if (!facts.known) planView?.hosts?.delete(host.host);
   return facts;
+}
+
+/** A plan tests the path between two hosts once. */
+async function pathOf(
+  world: InformedWorld,
+  { vm, target, alongside, planView }: MoveQuestion,
+  signal: AbortSignal,
+): Promise<MigrationNetworkFacts> {
+  const test = async () => await testMigrationPath(world, [vm.host, target], alongside, signal);
+  return await (planView?.paths === undefined ? test() : remembered(planView.paths, `${vm.host} ${target}`, test));
 }
 
 /** A plan reads the parts of a VM once for all targets. */

@@ -79,6 +79,10 @@ export class HostRequests implements HostPlane {
     await this.#options.hosts.setMigrationAddress(host, address, signal);
   }
 
+  async setMigrationSettings(host: HostName, changes: HostMigrationSettings): Promise<void> {
+    await this.#options.hosts.setMigrationSettings(host, changes);
+  }
+
   names(host: HostName): RememberedNames {
     return this.#options.hosts.names(host);
   }

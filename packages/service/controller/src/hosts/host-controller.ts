@@ -92,6 +92,19 @@ export class HostController {
     });
   }
 
+  async setMigrationSettings(name: HostName, changes: HostMigrationSettings): Promise<void> {
+    const { world, store } = this.#options;
+    await this.inTurn(async () => {
+      const known = this.added(
+        name,
+        "Set `migration` or `moveBudget` of the host in that file, and restart the controller.",
+      );
+      const host = parseHost(withMigrationSettings(known, changes));
+      await store.intents.putHost(host);
+      await world.attach(host);
+    });
+  }
+
   names(host: HostName): RememberedNames {
     const { world } = this.#options;
     world.hypervisor(host);

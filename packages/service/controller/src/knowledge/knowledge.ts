@@ -59,6 +59,8 @@ export class Knowledge {
   readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
   /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */
   readonly blocks = new RecentMap<EarlierChecks>();
+  /** The rate between two hosts at the last check of a migration, by source and target. */
+  readonly pathRates = new RecentMap<number | undefined>();
   /** The last regular test of each host. */
   readonly readiness = new Map<HostName, HostReadiness>();
   /** Counts the changes of `readiness`. Results that depend on it are outdated by each change. */

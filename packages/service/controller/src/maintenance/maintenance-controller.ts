@@ -109,12 +109,14 @@ export class MaintenanceController {
   readonly #options: MaintenanceControllerOptions;
   readonly #runner: TaskRunner<HostName, Evacuation>;
   readonly #verdicts = new Map<HostName, KnownVerdicts>();
+  readonly #previewed: PreviewedVerdicts;
   readonly #work: EvacuationWork;
   readonly #retriedMs = new Map<HostName, number>();
 
   constructor(options: MaintenanceControllerOptions) {
     this.#options = options;
     this.previews = new RecentPreviews(options.world.clock);
+    this.#previewed = new PreviewedVerdicts(options.world.clock);
     this.#work = new EvacuationWork(options);
     this.#runner = new TaskRunner({
       clock: options.world.clock,
@@ -157,9 +159,10 @@ export class MaintenanceController {
       verdictOf: verdicts(input.verdictOf),
     });
     const evacuation: EvacuationMethods = { shutDown: new Set(this.#named(options)), keepsDisks: new Set() };
-    return await planMoves(
+    const known = new KnownVerdicts();
+    const plan = await planMoves(
       { ...context(), arrivals: unfinished.all(), copiesDisks: true, evacuation },
-      { options: { ...defaultMoveOptions, allowOffline: movesStopped }, origin: "evacuation" },
+      { options: { ...defaultMoveOptions, allowOffline: movesStopped }, origin: "evacuation", known },
       {
         questions: (input) => evacuationQuestions(asked(input)),
         plan: (input) => planEvacuation(asked(input)),
@@ -167,6 +170,8 @@ export class MaintenanceController {
       },
       signal,
     );
+    this.#previewed.add(host, known);
+    return plan;
   }
 
   /** @throws vm.unknown, vm.ambiguous. */
@@ -387,7 +392,7 @@ export class MaintenanceController {
     const { world, cluster } = this.#options;
     await cluster.preparePlacement();
     const [now, own] = [this.#options.context(), await this.#movesOf(evacuation)];
-    const known = this.#verdicts.get(evacuation.host) ?? new KnownVerdicts();
+    const known = this.#verdicts.get(evacuation.host) ?? this.#previewed.take(evacuation);
     this.#verdicts.set(evacuation.host, known);
     const { copiesDisks, vms, isOptional } = evacuation;
     if (world.clock.nowMs() - (this.#retriedMs.get(evacuation.host) ?? -Infinity) >= limits.retryMs) {

@@ -29,6 +29,8 @@ import { refuseCutOff } from "./refuse-cut-off.ts";
 import type { RateLimiter } from "./copy/rate-limiter.ts";
 
 const trialWaitMs = 15_000;
+/** Time in which a batch can cancel the moves that a failure rules out. */
+const afterFailureMs = 2_000;
 
 export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly world: InformedWorld;
@@ -48,6 +50,8 @@ export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly planned: () => readonly Arrival[];
   readonly observer: MoveObserver;
   readonly cancel: AbortSignal;
+  /** Resolves when the moves whose slots this move took have their reports. False: one of them has gone wrong. */
+  readonly earlierSucceeded?: Promise<boolean>;
   /** True if a temporary block postpones the move instead of refusing it. */
   readonly waits: boolean;
   /** Called after the checks, when the move is in the journal and before libvirt's first call. */
@@ -89,6 +93,8 @@ export async function executeMove(options: ExecuteOptions): Promise<MoveReport |
     await options.moveEvents.publish(checkedEvent(judged.request, expected));
     return expected;
   });
+  // Prevents an unhandled rejection while the copy runs.
+  published.catch(() => undefined);
   return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, controls);
 }
 
@@ -157,6 +163,8 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     const report = reportOf({ ...bare(request), outcome: "refused", runsOn: null, failure });
     return await endBeforeTransfer(journal, { kind: "refused", failure }, report);
   }
+  if ((await options.earlierSucceeded) === false)
+    return { postponedMs: afterFailureMs, why: "the migration before it had a problem, so it is checked again" };
   const { checks, predicted, network, blockedForMs } = judged;
   if (blockedForMs !== undefined && options.waits && isBlocked(checks)) {
     const why = checks.find(({ severity }) => severity === "block")?.message ?? "";

@@ -47,25 +47,37 @@ export async function judgeMove(
   const known = vm.power === "paused" ? [noWrites] : measured;
   const isWatched = known.length === 0 && vm.power === "running";
   const firstSample = isWatched ? dirtyRate.measure(vm.host, vm.id, firstSampleMs, signal) : Promise.resolve(known);
-  const stream = streamOf(context, asked);
-  const { copy, again, ...judged } = await judgeVm(
+  const configured = withSettings(context, asked);
+  const stream = streamOf(context, configured);
+  const allowsParallel = (configured.connections ?? 1) > 1;
+  // Copied disks would stay on the target, and accepted blocks are lifted when the migration begins.
+  const mayListenLate =
+    context.begins === true &&
+    vm.power === "running" &&
+    asked.copyStorage === undefined &&
+    (asked.accept ?? []).length === 0;
+  const { copy, again, lateFacts, ...judged } = await judgeVm(
     context,
-    { ...question, purpose: "migration", stream },
+    { ...question, purpose: "migration", stream, mayListenLate, allowsParallel },
     async (facts, isRefused) => {
-      const guest = { vm, facts, stream, isCandidate, isWatched, firstSample: isRefused() ? undefined : firstSample };
-      return await planLiveCopy(context, asked, guest, signal);
+      const guest = { vm, facts, stream, isCandidate, firstSample: isRefused() ? undefined : firstSample };
+      return await planLiveCopy(context, configured, guest, signal);
     },
     signal,
   );
   const { request, predictWith, refined, blockedForMs } = copy;
   const isBlockedByCount = judged.checks.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");
-  return {
+  const result: JudgedMove = {
     ...judged,
     request: judged.checks.some(({ rule }) => rule === "network-trial") ? { ...request, isTrial: true } : request,
     predictWith,
-    refined: refined?.then(again),
+    refined: refined?.then(again) ?? (lateFacts && again(copy)),
+    late: lateFacts?.then(async (facts) => ({ facts, checks: (await again(copy)).checks })),
     blockedForMs: isBlockedByCount ? blockedForMs : undefined,
   };
+  // Prevents unhandled rejections if the migration does not begin.
+  for (const pending of [result.refined, result.late]) pending?.catch(() => undefined);
+  return result;
 }
 
 interface Guest {
@@ -74,8 +86,6 @@ interface Guest {
   readonly stream: StreamFacts;
   /** Load balancing only considers this migration. */
   readonly isCandidate: boolean;
-  /** The dirty rate is being measured. */
-  readonly isWatched: boolean;
   readonly firstSample: Promise<readonly DirtySample[]> | undefined;
 }
 
@@ -86,7 +96,7 @@ interface LiveCopy extends PlannedCopy, Pick<JudgedMove, "request" | "predictWit
 async function planLiveCopy(
   context: MoveContext,
   asked: MoveRequest,
-  { vm, facts, stream, isCandidate, isWatched, firstSample }: Guest,
+  { vm, facts, stream, isCandidate, firstSample }: Guest,
   signal: AbortSignal,
 ): Promise<LiveCopy> {
   const { world, store } = context;
@@ -110,8 +120,10 @@ async function planLiveCopy(
     roomBps: await context.rates.roomBps(user, facts.fabric, signal),
     dirtyRate: context.dirtyRate,
     firstSample,
+    mayGoAhead: context.begins === true && facts.driver === "client",
+    isPlanned: context.planView !== undefined,
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
-    mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
+    isBusy: (cpuRatio ?? 0) > lowCpuRatio,
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
     isCandidate,
     idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
@@ -150,14 +162,21 @@ async function planLiveCopy(
 
 const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
 
-const lowCpuRatio = 0.5;
-
 /** Saves the chosen migration address. If the inventory defines exactly one, it is read when the move starts. */
 function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { readonly targetAddress?: string } {
   const { targetAddress } = facts.migrationNetwork;
   const declared = hosts.find(({ name }) => name === target)?.migration;
   const hasChoice = declared?.address === undefined || declared.also !== undefined;
   return hasChoice && targetAddress !== undefined ? { targetAddress } : {};
+}
+
+/** Fills in the options that the request leaves open. Some modes work only with one connection. */
+function withSettings(context: MoveContext, request: MoveRequest): MoveRequest {
+  const settings = settingsBetween(context.world.inventory, context.policy, request);
+  const isSingle =
+    request.transport === "relay" || streamOf(context, { ...request, connections: 2 }).isSingleConnection;
+  const { maxDowntimeMs = settings.maxDowntimeMs, connections = isSingle ? undefined : settings.connections } = request;
+  return { ...request, ...defined({ maxDowntimeMs, connections }) };
 }
 
 function streamOf(context: MoveContext, request: MoveRequest): StreamFacts {

@@ -40,6 +40,10 @@ export interface VmQuestion {
   /** The options of a migration or of the move of a stopped VM. */
   readonly request?: MoveRequest;
   readonly stream?: StreamFacts;
+  /** The caller can still refuse the migration after the target has started QEMU. */
+  readonly mayListenLate?: boolean;
+  /** A setting allows parallel connections, so optional migrations use them too. */
+  readonly allowsParallel?: boolean;
 }
 
 /** How the VM's memory or disks get to the target, with the checks that depend on this. */
@@ -52,8 +56,16 @@ export interface PlannedCopy {
 export interface Judgement<Planned extends PlannedCopy> extends Expectation {
   readonly facts: MoveFacts;
   readonly copy: Planned;
-  /** Judges the same facts with a better prediction. */
-  readonly again: (copy: PlannedCopy) => Expectation;
+  /** Judges the complete facts, also with a better prediction. */
+  readonly again: (copy: PlannedCopy) => Promise<Expectation>;
+  /** Set while the source still listens to the guest. Then only `again` gives the verdict. */
+  readonly lateFacts?: Promise<MoveFacts> | undefined;
+}
+
+interface CheckedFacts {
+  readonly facts: MoveFacts;
+  readonly isRefused: () => boolean;
+  readonly withCopy: (copy: PlannedCopy) => Expectation;
 }
 
 /**
@@ -66,12 +78,40 @@ export async function judgeVm<Planned extends PlannedCopy>(
   planCopy: (facts: MoveFacts, isRefused: () => boolean) => Planned | Promise<Planned>,
   signal: AbortSignal,
 ): Promise<Judgement<Planned>> {
-  const { purpose, request } = question;
   setMaxListeners(controllerLimits.concurrentQuestions, signal);
-  const [facts, files] = await Promise.all([
+  const [{ lateTraffic, ...facts }, files] = await Promise.all([
     factsFor(context, question, signal),
     checkFiles(context, question, signal),
   ]);
+  const check = async (all: MoveFacts): Promise<CheckedFacts> => await checkFacts(context, question, all, files);
+  const early = await check(facts);
+  const complete =
+    lateTraffic?.then(async (guestTraffic) => await check({ ...facts, guestTraffic })) ?? Promise.resolve(early);
+  const lateFacts = complete.then((checked) => checked.facts);
+  // Prevents an unhandled rejection if the plan of the copy fails first.
+  lateFacts.catch(() => undefined);
+  const isLate =
+    lateTraffic !== undefined && facts.driver === "client" && !early.isRefused() && !getsFilesAtStart(facts.vm);
+  const known = isLate ? early : await complete;
+  const copy = await planCopy(known.facts, known.isRefused);
+  const again = async (better: PlannedCopy): Promise<Expectation> => (await complete).withCopy(better);
+  const first = isLate ? early.withCopy(copy) : undefined;
+  return first !== undefined && !isBlocked(first.checks)
+    ? { ...first, facts, copy, again, lateFacts }
+    : { ...(await again(copy)), facts: await lateFacts, copy, again };
+}
+
+/** The start of QEMU creates UEFI variables and TPM state on the target, which a late refusal would leave there. */
+const getsFilesAtStart = ({ variablesPath, needs }: VmDescription): boolean =>
+  variablesPath !== undefined || needs?.tpmBackend !== undefined;
+
+async function checkFacts(
+  context: MoveContext,
+  question: VmQuestion,
+  facts: MoveFacts,
+  files: readonly CheckResult[],
+): Promise<CheckedFacts> {
+  const { purpose, request } = question;
   const ofFacts = checkVm(purpose, facts);
   const held = await holdBlocks({ world: context.world, journal: context.store.journal }, purpose, facts, ofFacts);
   const avoidsRisks = purpose === "migration" && request !== undefined && isOptionalMove(request.asked);
@@ -80,17 +120,20 @@ export async function judgeVm<Planned extends PlannedCopy>(
   const others = [...known, ...files, ...checkPlacement(context, question, facts)];
   const decided = (found: readonly CheckResult[]): readonly CheckResult[] => {
     if (request === undefined) return found;
-    return acceptBlocks(avoidsRisks ? withoutOptionalRisks(facts, found) : found, request.accept, request.asked.by);
+    return acceptBlocks(
+      avoidsRisks ? withoutOptionalRisks(facts, found, question.allowsParallel) : found,
+      request.accept,
+      request.asked.by,
+    );
   };
-  const again = ({ predicted, checks, stream }: PlannedCopy): Expectation => {
+  const withCopy = ({ predicted, checks, stream }: PlannedCopy): Expectation => {
     const impact = networkImpact(facts, predicted, purpose === "restart");
     const found = checkVm(purpose, { ...facts, stream }, [...checks, ...impact.checks, ...others]);
     const chooses = { target: isAutomatic(question), transport: request?.connections === undefined };
     const safe = purpose === "migration" ? withoutOwnRisks(facts, found, chooses) : found;
     return { checks: decided(safe), predicted, network: impact.network };
   };
-  const copy = await planCopy(facts, () => isBlocked(decided([...ofFacts, ...known])));
-  return { ...again(copy), facts, copy, again };
+  return { facts, withCopy, isRefused: () => isBlocked(decided([...ofFacts, ...known])) };
 }
 
 const isAutomatic = ({ request }: VmQuestion): boolean => request !== undefined && request.asked.origin !== "operator";
@@ -121,14 +164,15 @@ async function checkFiles(
 
 async function factsFor(
   context: MoveContext,
-  { purpose, vm, target, request, stream }: VmQuestion,
+  { purpose, vm, target, request, stream, mayListenLate }: VmQuestion,
   signal: AbortSignal,
-): Promise<MoveFacts> {
+): Promise<MoveFacts & LateFacts> {
   const { world, store, snapshot, alongside, vlanProofs, planView, policy } = context;
   const question: MoveQuestion = {
     vm,
     target,
     stream,
+    mayListenLate,
     alongside,
     vlanProofs,
     planView,

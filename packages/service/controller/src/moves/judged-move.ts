@@ -13,7 +13,7 @@ import type {
 } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
-import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
+import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { PlanView } from "../facts/network/plan-network.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -28,8 +28,10 @@ export interface JudgedMove {
   readonly network: NetworkReport;
   /** Remaining wait if only the EVPN fabric's move limit blocks the move. */
   readonly blockedForMs?: number;
-  /** Set if the move starts before the dirty rate is measured. Resolves to the final checks and prediction. */
+  /** Set if the move starts before all measurements have ended. Resolves to the final checks and prediction. */
   readonly refined?: Promise<Expectation>;
+  /** Set if the source still listens to the guest. The target may start QEMU, but the copy must wait for these checks. */
+  readonly late?: Promise<Pick<JudgedMove, "facts" | "checks">> | undefined;
 }
 
 export type Expectation = Pick<JudgedMove, "checks" | "predicted" | "network">;
@@ -40,7 +42,7 @@ export interface MoveContext {
   readonly snapshot: Snapshot;
   readonly alongside: readonly MoveRequest[];
   readonly planned?: readonly Arrival[];
-  readonly dirtyRate: DirtyRateWatch;
+  readonly dirtyRate: DirtyRates;
   readonly vlanProofs: VlanProofCache;
   readonly rates: RateOffers;
   readonly shareBps?: number;
@@ -51,12 +53,10 @@ export interface MoveContext {
   readonly begins?: boolean;
 }
 
-export interface AutomationPolicy {
+export interface AutomationPolicy extends MigrationSettings {
   /** Automatic migrations may lead to a host with an older QEMU. */
   readonly olderQemu?: boolean;
   readonly memoryOvercommit?: number;
-  /** The least encryption of every live migration. */
-  readonly tls?: MoveRequest["tls"];
 }
 
 export interface RateOffers {
@@ -76,7 +76,10 @@ export interface LinkUser {
 }
 
 /** The settings can change while the controller runs, so the policy reads them at each use. */
-export const livePolicy = (
-  balance: AutomationPolicy,
-  migration: Pick<AutomationPolicy, "tls"> = {},
-): AutomationPolicy => Object.create(balance, { tls: { get: () => migration.tls } }) as AutomationPolicy;
+export const livePolicy = (balance: AutomationPolicy, migration: MigrationSettings = {}): AutomationPolicy =>
+  Object.create(balance, {
+    tls: { get: () => migration.tls },
+    connections: { get: () => migration.connections },
+    maxDowntimeMs: { get: () => migration.maxDowntimeMs },
+    concurrent: { get: () => migration.concurrent },
+  }) as AutomationPolicy;

@@ -6,7 +6,8 @@
  *
  * INVARIANTS
  * - A VM has at most one admitted move (running or interrupted).
- * - A move holds its slots on hosts and links from its admission until it is over; an unsettled one keeps them.
+ * - A move holds its slots on hosts and links from its admission until Confirm; an unsettled one keeps them.
+ * - A move that is checked while an earlier one is verified begins only after that one has succeeded.
  * - A move is in the journal before its request is answered.
  * - A move does not begin after its task or the parent of its task was cancelled.
  */
@@ -77,6 +78,13 @@ export interface MoveQueueOptions {
   readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
   readonly otherWork: OtherWork;
   readonly onReport: (report: MoveReport, request: MoveRequest) => void;
+}
+
+interface Start {
+  readonly rateBps: number | undefined;
+  readonly remark: string | undefined;
+  readonly source: HostName;
+  readonly isQuiet: boolean;
 }
 
 export class MoveQueue {
@@ -337,6 +345,12 @@ export class MoveQueue {
     // Searches the VMs once, because there may be 100,000.
     const wanted = new Set(due.map(({ request }) => request.vm));
     const vms = seen.vms.filter(({ id }) => wanted.has(id));
+    const quiet = new Set(vms.filter((vm) => holdsMemory(vm) && isQuietVm(vm)).map(({ id }) => id));
+    const isQuiet = ({ vm, memoryMiB }: MoveRequest): boolean => quiet.has(vm) || memoryMiB === 0;
+    const slotUsers = [
+      ...due.map(({ request }) => ({ ...request, isQuiet: isQuiet(request) })),
+      ...[...this.unfinished.running.values()].map((move) => ({ ...move.request, isQuiet: move.isQuiet })),
+    ];
     const verdict = admit({
       waiting: [
         ...due.map((move) => ({ ...move, request: { ...move.request, source: sourceOf(vms, move.request) } })),
@@ -347,7 +361,7 @@ export class MoveQueue {
         ...otherWork.inFlight(),
         ...foreignMoves(world, this.unfinished.admitted()),
       ],
-      network,
+      network: networkOf(withSlots(this.#options, seen, slotUsers)),
       automation: seen.automation,
       pathOf: this.#pathFinder(network),
     });
@@ -364,7 +378,7 @@ export class MoveQueue {
         this.#setWaitReasons(id, [{ kind: "turn", subject: "cluster", message }]);
         continue;
       }
-      this.#start(move, rateBps, sourceOf(vms, move.request), remark);
+      this.#start(move, { rateBps, remark, source: sourceOf(vms, move.request), isQuiet: isQuiet(move.request) });
     }
   }
 
@@ -380,7 +394,7 @@ export class MoveQueue {
     if (move !== undefined) move.waitsFor = waitsFor;
   }
 
-  #start(waiting: WaitingMove, rateBps: number | undefined, source: HostName, remark: string | undefined): void {
+  #start(waiting: WaitingMove, { rateBps, remark, source, isQuiet }: Start): void {
     const request = { ...waiting.request, source };
     const share = rateBps === undefined ? {} : { shareBps: rateBps };
     const running: RunningMove = {
@@ -392,6 +406,7 @@ export class MoveQueue {
       curve: new CopyCurve(),
       hasBegun: false,
       isQueued: true,
+      isQuiet,
     };
     this.unfinished.waiting.delete(request.id);
     this.unfinished.running.set(request.id, running);
@@ -406,13 +421,21 @@ export class MoveQueue {
       running.curve.observe(progress);
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
+    const success = Promise.withResolvers<boolean>();
     const phase: typeof events.phase = (name, state) => {
       running.isQueued &&= state.phase === "queued";
       events.phase(name, state);
+      const hasArrived = state.phase === "announcing" || state.phase === "completed";
+      const { isTrial, manager } = running.request;
+      running.succeeds = hasArrived && isTrial !== true && manager === undefined ? success.promise : undefined;
+      if (state.phase !== "announcing" || running.succeeds === undefined) return;
+      rates.release(request.id);
+      this.pump();
     };
     const observer = { ...events, phase, queuesAdded, fileLeft: this.#fileLeft };
     if (remark !== undefined) observer.remark(remark);
     let mayStopBatch = false;
+    let hasSucceeded = false;
     try {
       const options: ExecuteOptions = {
         ...this.#options,
@@ -424,6 +447,7 @@ export class MoveQueue {
         observer,
         cancel: cancel.signal,
         planned: () => batches.planned(),
+        earlierSucceeded: this.#earlierSucceeded(request),
         waits: batches.owns(request.id),
         onBegin: (judged) => {
           running.request = judged.request;
@@ -451,6 +475,7 @@ export class MoveQueue {
         return;
       }
       mayStopBatch = report.outcome !== "completed" || report.reached === false;
+      hasSucceeded = !mayStopBatch;
       this.#announceReport(report, running.request);
       if (report.outcome === "unsettled") await this.#settling.takeInterrupted(request.id, running.request);
     } catch (error) {
@@ -462,14 +487,25 @@ export class MoveQueue {
       if (running.hasBegun) await this.#settling.takeInterrupted(request.id, running.request);
       else this.#waitAgain(waiting, { subject: "store", message: messageOf(error) }, limits.storeRetryMs);
     } finally {
-      // Frees the slots only after the snapshot shows the VM's new host, because the VM's next move starts there.
+      if (hasSucceeded) success.resolve(true);
+      else running.succeeds = undefined;
+      // The move ends only after the snapshot shows the VM's new host, because the VM's next move starts there.
       if (running.hasBegun) await refreshHosts([running.request.source, running.request.target]);
+      success.resolve(false);
       if (mayStopBatch && batches.owns(request.id)) await this.#options.settleBatches();
       dirtyRate.forget(request.vm);
       rates.end(request.id);
       this.unfinished.running.delete(request.id);
       await this.#left.find();
     }
+  }
+
+  /** A VM that is cut off bans its target, and may stop its batch. */
+  async #earlierSucceeded({ target, asked: { parent } }: MoveRequest): Promise<boolean> {
+    const related = [...this.unfinished.running.values()].filter(
+      ({ request }) => request.target === target || (parent !== undefined && request.asked.parent === parent),
+    );
+    return (await Promise.all(related.flatMap(({ succeeds }) => succeeds ?? []))).every(Boolean);
   }
 
   #waitAgain(waiting: WaitingMove, why: Pick<WaitReason, "subject" | "message">, pauseMs: number): void {

@@ -21,16 +21,27 @@ export interface Planner<Plan> {
 
 export async function planMoves<Plan extends Pick<BatchPlan, "blocked" | "predictedMs">>(
   context: VerdictOptions & Pick<PlanInput, "arrivals">,
-  { options, origin }: { readonly options: MoveOptions; readonly origin: MoveOrigin },
+  {
+    options,
+    origin,
+    known,
+  }: { readonly options: MoveOptions; readonly origin: MoveOrigin; readonly known?: KnownVerdicts },
   { questions, plan: planOf, movesOf }: Planner<Plan>,
   signal: AbortSignal,
 ): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links" | "facts">> {
   const { world, snapshot, arrivals } = context;
-  const verdicts = moveVerdicts(context, options, origin);
+  const verdicts = moveVerdicts(context, options, origin, known);
   const pathOf = budgetPaths(networkOf(snapshot), world.knowledge.fabric);
   const input: PlanInput = { snapshot, arrivals, pathOf, verdictOf: verdicts.of, isUnlikely: verdicts.isUnlikely };
   await verdicts.answer(() => questions(input), signal);
-  const plan = planOf(input);
+  const vms = new Map(snapshot.vms.filter(holdsMemory).map((vm) => [vm.id, vm]));
+  const possible = [...verdicts.known.all()].flatMap(({ vm: id, target, verdict }) => {
+    const vm = vms.get(id);
+    return vm === undefined || isBlocked(verdict.checks)
+      ? []
+      : [{ vm: id, source: vm.host, target, isQuiet: isQuietVm(vm) }];
+  });
+  const plan = planOf({ ...input, snapshot: withSlots(context, snapshot, possible) });
   const { fabric } = await askFabric(world, snapshot, signal);
   const moves = movesOf(plan);
   const judged = moves.map(({ vm, name, target }) => ({ vm: name, checks: verdicts.of(vm, target)?.checks ?? [] }));

@@ -22,7 +22,7 @@ import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyP
 import { noShell } from "@trunkline/ports";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
-import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
+import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { JudgedMove } from "./judged-move.ts";
 import { loneMoves } from "./lone-moves.ts";
 
@@ -30,9 +30,6 @@ const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */
   dirtyRateTimes: 3,
   historyRows: 100,
-  historyMoves: 5,
-  /** Finished moves between two hosts, of any VM, from which their pace is estimated. */
-  paceMoves: 20,
   /** From this predicted duration on, the measurements of the dirty rate add less than a fifth. */
   knownCopyMs: 45_000,
   /** Time after a migration in which the last reading of its VM may still cover its arrival. */
@@ -45,7 +42,7 @@ export interface PlannedTransfer extends TransferChoice {
 }
 
 export async function planTransfer(
-  world: World,
+  world: InformedWorld,
   journal: Journal,
   request: MoveRequest,
   {
@@ -55,6 +52,8 @@ export async function planTransfer(
     dirtyRate,
     firstSample,
     mayGoAhead,
+    isPlanned,
+    isBusy,
     isQuiet,
     isCandidate,
     idleProcessors,
@@ -63,11 +62,14 @@ export async function planTransfer(
     readonly rateBps: number | undefined;
     /** The rate that other traffic leaves. It is no limit of the move, because that traffic may end. */
     readonly roomBps: number | undefined;
-    readonly dirtyRate: DirtyRateWatch;
+    readonly dirtyRate: DirtyRates;
     /** The running first measurement of the dirty rate; absent: use cached samples. */
     readonly firstSample: Promise<readonly DirtySample[]> | undefined;
-    /** True if the guest seems to write little, so that the move need not wait for the measurement. */
+    /** True if the move can begin during the measurement. */
     readonly mayGoAhead: boolean;
+    readonly isPlanned: boolean;
+    /** True if the guest is known to use much CPU time. */
+    readonly isBusy: boolean;
     /** True if the guest is known to use little CPU time. */
     readonly isQuiet: boolean;
     /** Load balancing tries one VM after another, so it measures longer only if this can change the verdict. */
@@ -84,14 +86,14 @@ export async function planTransfer(
   const cardBps = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
   const pathBps = memoryPathBps(facts.fabric, request.source, request.target);
   const declared = lowerOf(cardBps, pathBps);
-  const onPath = recentOf(ofAny.filter((move) => isSamePath(move, request)).flatMap((move) => finished(move)));
+  const onPath = recentOf(finishedBeside(ofAny, (move) => isSamePath(move, request)));
   const expectedBps = lowerOf(rateBps, roomBps);
   const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
   const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
-    history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
+    history: historyOf(ofVm.flatMap((move) => finished(move, request.source))),
     pace: { ...pace, prepareMs: pace.prepareMs + portWaitMs },
     rateBps: lowerOf(expectedBps ?? declared, pathBps),
     // Compare with a tolerance of one step, because the requested rate is rounded to steps as well.
@@ -104,6 +106,7 @@ export async function planTransfer(
     checksWithinRounds: facts.sourceHost.known && facts.sourceHost.value.hypervisorVersion.major >= 10,
     ...copiedDisksOf(disks, rateBps),
   };
+  world.knowledge.pathRates.set(`${request.source} ${request.target}`, declared);
   const hasRelayFailed = ofVm[0]?.request.plan?.transport === "relay" && ofVm[0].report?.outcome === "failed";
   const question = {
     options: request,
@@ -120,16 +123,16 @@ export async function planTransfer(
     const ofSource = await journal.pageMoves({ host: request.source, limit: limits.historyRows });
     const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
     const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
-    const measured = { ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors(arrived) };
-    transport = chooseTransport(measured);
+    const loaded = { ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors(arrived) };
+    transport = chooseTransport(loaded);
     if (transport.kind === "relay")
-      transport = chooseTransport({ ...measured, relayProblem: await relayProblemOf(world, request, signal) });
+      transport = chooseTransport({ ...loaded, relayProblem: await relayProblemOf(world, request, signal) });
   }
   const input = { ...known, compression: transport.compression };
   const { mode = "precopy" } = request;
   const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
-  const linkBps = transport.kind === "relay" ? knownRateBps({ ...known, rateBps: declared }) : undefined;
+  const linkBps = transport.compression !== undefined ? knownRateBps({ ...known, rateBps: declared }) : undefined;
   const rest = defined({
     ...(disks.length === 0 ? {} : copied),
     rateBps,
@@ -140,15 +143,23 @@ export async function planTransfer(
     const choice = chooseTransfer(spec, request.vmName, { ...input, dirtied });
     return { ...choice, plan: { ...choice.plan, ...rest } };
   };
-  if (mayGoAhead && firstSample !== undefined) {
-    const ahead = choose([]);
-    const isKnown = isQuiet && input.history.length > 0;
-    if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
+  const isSafe =
+    (mayGoAhead || isPlanned) && !isCandidate && endsAnyway(spec, choose([fastestWrites(facts.vm.memoryMiB)]));
+  const measured = dirtyRate.samplesOf(request.vm);
+  if (mayGoAhead && firstSample !== undefined && measured.length <= 1 && request.guest === undefined) {
+    const ahead = choose(measured);
+    if (
+      (isSafe && ahead.check.severity !== "block") ||
+      (measured.length === 0 && !isBusy && goesAhead(ahead, isQuiet && input.history.length > 0))
+    )
+      return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
   }
+  if (isPlanned && isSafe && isQuiet) return choose(measured);
   const first = (await firstSample) ?? dirtyRate.samplesOf(request.vm);
   const isEnough =
     first.length > 0 &&
-    ((isQuiet && goesAhead(choose([...first, worstOf(first)]), true)) ||
+    ((isSafe && choose(first).check.severity !== "block") ||
+      (isQuiet && goesAhead(choose([...first, worstOf(first)]), true)) ||
       (isCandidate && predict({ ...input, dirtied: withWorstLong(first) }).verdict === "converges"));
   const dirtied =
     firstSample === undefined || isEnough ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
@@ -197,6 +208,12 @@ const goesAhead = ({ plan, predicted }: TransferChoice, isKnown: boolean): boole
   predicted.verdict === "converges" &&
   (longSampleMs(predicted.totalMs) === undefined || (isKnown && predicted.totalMs < limits.knownCopyMs));
 
+/** True if no dirty rate could refuse the migration or choose post-copy. The copy itself then shows whether to throttle. */
+const endsAnyway = (
+  { mode, deadlineMs }: Pick<MoveRequest, "mode" | "deadlineMs">,
+  { plan, predicted }: TransferChoice,
+): boolean => mode === "auto" && deadlineMs === undefined && plan.autoConverge !== undefined && predicted.converges;
+
 /** Turns a block into a warning: the running move throttles the guest if necessary and is cancelled if it cannot converge. */
 const adviceOf = ({ predicted, check }: TransferChoice): Pick<TransferChoice, "predicted" | "check"> => ({
   predicted,
@@ -212,7 +229,7 @@ async function dirtyRateOf(
   input: PredictionInput,
   { vm, source }: MoveRequest,
   { sourceState }: MoveFacts,
-  dirtyRate: DirtyRateWatch,
+  dirtyRate: DirtyRates,
   signal: AbortSignal,
 ): Promise<readonly DirtySample[]> {
   const isIdle = sourceState.kind === "present" && sourceState.power === "running" && sourceState.job === "none";
@@ -257,49 +274,4 @@ function windowBoundOf({
 }: MoveFacts["migrationNetwork"]): Pick<PredictionInput, "windowBps"> {
   if (windowBytes === undefined || roundTripMs === undefined || roundTripMs <= 0) return {};
   return { windowBps: (windowBytes * 8 * 1000) / roundTripMs };
-}
-
-/** Keeps the newest uncompressed move, because only such a move shows the rate of a link that nothing describes. */
-function recentOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
-  const uncompressed = moves.find(({ copy }) => copy !== undefined && copy.compressedBytes === undefined);
-  return moves.filter((move, at) => at < limits.paceMoves || move === uncompressed);
-}
-
-const sentBy = (moves: readonly JournalMove[], { id, source }: MoveRequest): readonly FinishedMove[] =>
-  loneMoves(moves, id)
-    .flatMap((move) => (move.request.source === source ? finished(move) : []))
-    .slice(0, limits.paceMoves);
-
-function isSamePath({ request }: JournalMove, wanted: MoveRequest): boolean {
-  const pair = new Set<string>([wanted.source, wanted.target]);
-  return pair.has(request.source) && pair.has(request.target);
-}
-
-/** @param runsOn the VM's current host, which shows whether the QEMU process of this move still runs. */
-export function finished({ request, report }: JournalMove, runsOn?: HostName): readonly FinishedMove[] {
-  const measured = report?.measured;
-  if (report?.outcome !== "completed" || measured?.bytesSent === undefined || measured.downtimeMs === undefined)
-    return [];
-  const { bytesSent, downtimeMs, moveMs, rounds, phases, copy } = measured;
-  const waitedMs = request.plan?.portWaitMs ?? 0;
-  return [
-    {
-      bytesSent,
-      downtimeMs,
-      totalMs: moveMs - waitedMs,
-      rounds: rounds ?? 1,
-      phases: waitedMs === 0 ? phases : { ...phases, preparing: (phases["preparing"] ?? waitedMs) - waitedMs },
-      ...rateBoundOf(request),
-      ...(request.plan?.downtimeRises === false ? { maxDowntimeMs: request.plan.maxDowntimeMs } : {}),
-      isLatest: request.target === runsOn,
-      copy,
-      memoryMiB: request.memoryMiB,
-      connections: request.plan?.connections,
-    },
-  ];
-}
-
-export function rateBoundOf({ plan, maxRateBps }: MoveRequest): Pick<FinishedMove, "maxRateBps"> {
-  const bps = plan?.rateBps ?? maxRateBps;
-  return bps === undefined ? {} : { maxRateBps: bps };
 }

@@ -79,7 +79,7 @@ export function reportOf(input: ReportInput): MoveReport {
     outcome: outcomeOf(run.state),
     runsOn,
     ...reach.field,
-    measured: measuredOf(run, input.handedOver),
+    measured: run.state.phase === "refused" ? null : measuredOf(run, request, input.handedOver),
     evidence: [
       ...placeEvidence(run.state, request),
       ...reach.evidence,
@@ -173,6 +173,7 @@ function outcomeOf(state: MoveState): Outcome {
 
 function locationOf(state: MoveState): VmLocation {
   if (state.phase === "completed") return "target";
+  if (state.phase === "refused") return "source";
   if (state.phase === "cancelled") return state.isGuestOff === true ? "nowhere" : "source";
   return state.phase === "failed" ? state.runsOn : "unknown";
 }
@@ -183,7 +184,7 @@ function hostOf(where: VmLocation, request: MoveRequest): HostName | null {
   return where === "target" ? request.target : null;
 }
 
-function refusalOf(checks: readonly CheckResult[]): MoveFailure | null {
+export function refusalOf(checks: readonly CheckResult[]): MoveFailure | null {
   const blocks = checks.filter((check) => check.severity === "block");
   if (blocks.length === 0) return null;
   const message = `${countText(blocks.length, "check blocks", "checks block")} the migration: ${blocks.map((check) => check.rule).join(", ")}`;
@@ -269,13 +270,20 @@ function handoverEvidence(handedOver: ReportInput["handedOver"], request: MoveRe
   ];
 }
 
-function measuredOf(run: MoveRun, handedOver: ReportInput["handedOver"]): Measured {
+function savedByCompressionMs({ copy }: MoveRun, { plan }: MoveRequest): number | undefined {
+  if (copy?.compressedBytes === undefined || plan?.linkBps === undefined) return undefined;
+  const bps = Math.min(plan.linkBps, Math.max(plan.rateBps ?? Infinity, copy.highestLimitBps ?? 0));
+  return Math.round((copy.firstRoundBytes * 8 * 1000) / bps - copy.firstRoundMs);
+}
+
+function measuredOf(run: MoveRun, request: MoveRequest, handedOver: ReportInput["handedOver"]): Measured {
   const { figures, verified } = run;
   const framesHandedOver = typeof handedOver === "string" ? undefined : handedOver?.frames;
   return {
     moveMs: run.moveMs,
     phases: run.phases,
     copy: run.copy,
+    ...defined({ savedByCompressionMs: savedByCompressionMs(run, request) }),
     ...(run.curve.length === 0 ? {} : { curve: run.curve }),
     ...figures,
     ...verified?.client,

@@ -158,6 +158,8 @@ export interface BalanceSpec {
   readonly maxMoves: number;
   /** Time after which a plan that measures busy guests begins no further check. Absent: no limit. */
   readonly checksMs?: number;
+  /** Busy guests are measured after the answer, which is then incomplete. */
+  readonly isQuick?: boolean;
 }
 
 /** `test-wake` puts the host into standby and wakes it immediately. */
@@ -360,6 +362,8 @@ export interface HostPlane {
   add(host: NewHost, actor: string): Promise<HostObservation>;
   /** @throws host.unknown, host.declared; host.invalid or host.failed unless the host reports this address. */
   setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void>;
+  /** @throws host.unknown, host.declared. */
+  setMigrationSettings(host: HostName, changes: HostMigrationSettings): Promise<void>;
   /** @throws host.unknown. */
   names(host: HostName): RememberedNames;
   /** @throws host.unknown, host.declared; host.invalid if the host lacks a network or folder. */

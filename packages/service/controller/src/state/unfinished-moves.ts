@@ -25,6 +25,10 @@ export interface RunningMove {
   hasBegun: boolean;
   /** True until the first state after `queued`. No host has been asked to migrate until then. */
   isQueued: boolean;
+  /** The VM was known to write little when the move was admitted. Later, its load includes the migration. */
+  readonly isQuiet: boolean;
+  /** Set after Confirm, when the move needs no slot any more. Resolves to false if it fails, or cuts its VM off. */
+  succeeds?: Promise<boolean>;
 }
 
 export interface InterruptedMove {
@@ -60,13 +64,14 @@ export class UnfinishedMoves {
     return [...this.admitted(), ...[...this.waiting.values()].map(({ request }) => request)];
   }
 
-  inFlight(): readonly (MoveRequest & { readonly isUnsettled: boolean })[] {
+  inFlight(): readonly (MoveRequest & MoveInFlight)[] {
     const of =
       (isUnsettled: boolean) =>
-      ({ request, shareBps }: { readonly request: MoveRequest; readonly shareBps?: number }) => ({
+      ({ request, shareBps, succeeds }: Pick<RunningMove, "request" | "shareBps" | "succeeds">) => ({
         ...request,
         ...(shareBps === undefined ? {} : { maxRateBps: shareBps }),
         isUnsettled,
+        hasArrived: succeeds !== undefined,
       });
     return [...[...this.interrupted.values()].map(of(true)), ...[...this.running.values()].map(of(false))];
   }

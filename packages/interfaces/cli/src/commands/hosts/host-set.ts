@@ -9,6 +9,9 @@ import { printJson, printText } from "../../output/print.ts";
 import { repeated } from "../vms/move-options.ts";
 
 interface SetOptions extends GlobalOptions {
+  readonly connections?: string;
+  readonly maxDowntime?: string;
+  readonly concurrent?: string;
   readonly migrationAddress?: string;
   readonly network?: readonly string[];
   readonly storage?: readonly string[];
@@ -25,6 +28,9 @@ export function addSetCommand(host: Command): void {
       repeated,
     )
     .option("--storage <common=own>", "the same for a folder or storage pool (trunkline help other-names)", repeated)
+    .option("--connections <count>", "TCP connections for each migration; 0: as the cluster")
+    .option("--max-downtime <time>", "longest pause of a guest, such as 500ms; 0: as the cluster")
+    .option("--concurrent <count>", "concurrent migrations from and to the host; 0: as the cluster")
     .description("change an added host")
     .action(async (name: string, _: unknown, command: Command) => {
       await set(hostName(name), command.optsWithGlobals<SetOptions>());
@@ -34,9 +40,14 @@ export function addSetCommand(host: Command): void {
 async function set(name: HostName, options: SetOptions): Promise<void> {
   const { migrationAddress, network, storage } = options;
   const changesNames = (network ?? storage) !== undefined;
+  const changesSettings = (options.connections ?? options.maxDowntime ?? options.concurrent) !== undefined;
   // Each kind of change is one request, so a refusal never leaves half of a command done.
-  if (changesNames === (migrationAddress !== undefined))
-    throw new TrunklineError("usage.invalid", "give either --migration-address, or --network and --storage");
+  if ([migrationAddress !== undefined, changesNames, changesSettings].filter(Boolean).length !== 1)
+    throw new TrunklineError(
+      "usage.invalid",
+      "give either --migration-address, or --network and --storage, or --connections, --max-downtime and --concurrent",
+    );
+  if (changesSettings) return await setSettings(name, options);
   const body = { networks: changesOf("--network", network), storage: changesOf("--storage", storage) };
   const params = { name };
   const names = await withClient(options, { acts: true }, async ({ client }) => {
@@ -48,6 +59,28 @@ async function set(name: HostName, options: SetOptions): Promise<void> {
   if (options.json === true) printJson(names ?? { host: name, migrationAddress });
   else if (names === null) printText(`the migration address of ${name} is ${migrationAddress}`);
   else printText(hasOwnNames(names) ? nameLines(names) : `${name} uses the same names as the other hosts`);
+}
+
+async function setSettings(name: HostName, options: SetOptions): Promise<void> {
+  const { maxDowntime } = options;
+  const body = {
+    connections: countOf("--connections", options.connections),
+    maxDowntimeMs: maxDowntime === undefined || maxDowntime === "0" ? countOf("--max-downtime", maxDowntime) : DUR,
+    concurrent: countOf("--concurrent", options.concurrent),
+  };
+  await withClient(options, { acts: true }, async ({ client }) => {
+    await client.call("hosts.migration-settings", { params: { name }, body }, { signal: requestTimeout() });
+  });
+  if ((body.connections ?? 1) > 1)
+    note("warning: before QEMU 11.0, a VM can crash if a migration with several connections fails");
+  if (options.json === true) printJson({ host: name, ...body });
+  else printText(`the next migrations from and to ${name} use the new settings`);
+}
+
+function countOf(option: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^\d{1,4}$/.test(text)) return Number(text);
+  throw new TrunklineError("usage.invalid", `${option} ${text} is not a whole number`);
 }
 
 function changesOf(option: string, texts: readonly string[] = []) {

@@ -67,7 +67,11 @@ export function Page() {
   const threshold = thresholds.find((each) => String(each) === search.get("threshold"));
   // Without a threshold in the address, the controller's threshold applies.
   const query = threshold === undefined ? {} : { threshold };
-  const answer = useAnswer("balance.show", { query }, { everyMs: limits.previewRefreshMs });
+  const answer = useAnswer(
+    "balance.show",
+    { query: { ...query, measure: "later" } },
+    { everyMs: limits.previewRefreshMs },
+  );
   const dismissed = new Set(search.getAll("without"));
   const set = (change: (next: URLSearchParams) => void): void => {
     const next = new URLSearchParams(search);
@@ -94,8 +98,8 @@ export function Page() {
               {plan.isIncomplete === true && (
                 <StateView
                   kind="not-checked"
-                  title="Further migrations are not checked yet"
-                  what="The checks continue while this page is open."
+                  title="Busy guests are still being measured"
+                  what="The recommendations may still change."
                 />
               )}
               <Moves plan={plan} dismissed={dismissed} toggle={toggle} />

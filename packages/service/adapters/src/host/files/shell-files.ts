@@ -41,7 +41,7 @@ export function shellFiles(shell: HostShell): HostFiles {
     ...cephImages(shell),
     ...imageCopies(shell),
     asQemuUser: qemuUserFiles(shell),
-    identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
+    identify: async (paths, signal) => await identifyFiles(forReading(shell), paths, signal),
     inodes: async (paths, signal) => await readInodes(shell, paths, signal),
     imageLayout: async (path, format, signal) => await readImageLayout(shell, path, format, signal),
     overlaysIn: async (folder, signal) => await overlaysIn(shell, folder, signal),

@@ -76,6 +76,7 @@ async function captureOn(
       signal,
       // The kernel needs up to 40 ms to close a capture.
       needsFirstLineOnly: true,
+      listens: true,
     });
     const [line = ""] = stdout.split("\n");
     if (line !== "") return known({ device, tag: tagOf(line) });
@@ -98,7 +99,7 @@ export async function countFrames(
   const counting = `summary=$1; shift; { ${timedCapture}; } | awk "$summary"`;
   const words = [summary, String(seconds), String(longestS), ...listen, ...fromAny(senders)];
   return await unknownOnError(async () => {
-    const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal };
+    const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal, listens: true };
     const { status, stdout, stderr } = await runNetworkTool(
       shell,
       ["sh", "-c", counting, "trunkline-count", ...words],

@@ -23,6 +23,6 @@ export const shellPackets = (shell: HostShell): HostPackets => ({
   // `arping -D` of iputils sends ARP probes.
   sendArpProbes: async (device, address, signal) => {
     const command = inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", device, address]);
-    await runNetworkTool(shell, command, { timeoutMs: sharedLimits.shellMs, signal });
+    await runNetworkTool(shell, command, { timeoutMs: sharedLimits.shellMs, signal, listens: true });
   },
 });

@@ -50,12 +50,13 @@ export async function compareImages(
   isWritten: boolean,
   signal: AbortSignal,
 ): Promise<ImageIdentity> {
-  const statImage = async ([files, path]: PlaceOf): Promise<readonly ImageObservation[]> =>
-    await files.identify([path, folderOf(path)], signal);
-  const [[there, thereFolder], [here, hereFolder]] = await Promise.all([statImage(source), statImage(target)]);
+  const onBoth = async (choose: (path: string) => string): Promise<readonly (ImageObservation | undefined)[]> =>
+    await Promise.all([source, target].map(async ([files, path]) => (await files.identify([choose(path)], signal))[0]));
+  const [there, here] = await onBoth((path) => path);
   if (there === undefined || here === undefined) return { kind: "unknown", why: "the host was not queried" };
   const found = compare(there, here) ?? (await byMarker(source, target, there.place, here.place, signal));
-  if (found.kind === "absent" && thereFolder !== undefined && hereFolder !== undefined)
+  const [thereFolder, hereFolder] = found.kind === "absent" ? await onBoth(folderOf) : [];
+  if (thereFolder !== undefined && hereFolder !== undefined)
     // A client of a shared file system may cache for a while that a new file was absent.
     return compare(thereFolder, hereFolder)?.kind === "same" && there.place.kind !== "absent"
       ? { kind: "unknown", why: "both hosts share the folder, but only one of them finds the file" }

@@ -7,9 +7,35 @@ import type { World } from "@trunkline/ports";
 import { filesOf } from "../disks/local-disks.ts";
 import { readSelinuxDenials } from "./selinux.ts";
 
-type SettingsWorld = Pick<World, "files" | "system" | "processes">;
+export type SettingsWorld = Pick<World, "files" | "system" | "processes">;
 /** The source is undefined if it does not answer. */
 type Ends = readonly [source: HostName | undefined, target: HostName];
+
+/** Lets all VMs of a plan share one reading of each host's settings. */
+export function readingSettingsOnce(world: SettingsWorld): SettingsWorld {
+  const systems = new Map<HostName, OperatingSystem | undefined>();
+  const systemOf = (host: HostName): OperatingSystem | undefined => {
+    const system = world.system(host);
+    return (
+      system && {
+        ...system,
+        bootId: once(async (signal) => await system.bootId(signal)),
+        qemuConfig: once(async (signal) => await system.qemuConfig(signal)),
+        disabledSelinuxBooleans: once(async (signal) => await system.disabledSelinuxBooleans(signal)),
+      }
+    );
+  };
+  return {
+    files: (host) => world.files(host),
+    processes: (host) => world.processes(host),
+    system: (host) => remembered(systems, host, () => systemOf(host)),
+  };
+}
+
+function once<Answer>(read: Work<Answer>): Work<Answer> {
+  let answer: Promise<Answer> | undefined;
+  return async (signal) => await (answer ??= read(signal));
+}
 
 export async function hostSettings(
   world: SettingsWorld,
@@ -66,23 +92,24 @@ async function imageMountsOf(
   vm: VmDescription,
   signal: AbortSignal,
 ): Promise<readonly ImageMount[]> {
-  const [sourceFiles, targetFiles, system] = [
+  const [sourceFiles, targetSystem, system] = [
     source && world.files(source),
-    world.files(target),
+    world.system(target),
     source && world.system(source),
   ];
-  if (sourceFiles === undefined || targetFiles === undefined || system === undefined) return [];
+  if (sourceFiles === undefined || targetSystem === undefined || system === undefined) return [];
   const files = await filesOf(sourceFiles, vm, signal);
   if (files.length === 0) return [];
   const paths = files.map(({ path }) => path);
-  const [seen, [there], config] = await Promise.all([
+  const [seen, targetBoot, config] = await Promise.all([
     sourceFiles.identify(paths, signal),
-    targetFiles.identify(["/"], signal),
+    targetSystem.bootId(signal),
     system.qemuConfig(signal),
   ]);
   return files.flatMap(({ target: disk, path }, at): readonly ImageMount[] => {
     const { bootId, place } = seen[at] ?? {};
-    if (place?.kind !== "file" || place.mount === undefined || bootId === there?.bootId) return [];
+    if (place?.kind !== "file" || place.mount === undefined || (targetBoot.known && bootId === targetBoot.value))
+      return [];
     const isDeclared = config.known ? known(isWithin(path, config.value.sharedFolders)) : config;
     return [{ disk, path, type: place.mount.type, isDeclared }];
   });

@@ -1,7 +1,7 @@
 /**
  * Finds out which VLANs a guest tags itself, and tests them and the NIC's MTU between source and target. A migration
  * listens at the NIC's tap device. A plan listens once at the uplink for all its VMs, and shares the results of tests.
- * QEMU adds the VLANs in which the guest is silent.
+ * QEMU adds the VLANs in which the guest is silent. Nobody listens if the NIC drops all tags and no firewall filters it.
  */
 import { carries } from "@trunkline/fabric";
 import { bridgeOfNic, known, pathMtuOf, standardMtu, unknown } from "@trunkline/migration";
@@ -34,11 +34,26 @@ const limits = {
 
 export interface TrafficQuestion extends ProofQuestion {
   readonly isPlanned?: boolean;
+  /** True if a firewall of the target may drop the frames of this NIC, so that the guest's protocols matter. */
+  readonly isFiltered: (mac: string) => Promise<boolean>;
   readonly networkingOf: (host: HostName, signal: AbortSignal) => Promise<NetworkingReading>;
+}
+
+export interface StartedTraffic {
+  /** True if the result takes seconds. */
+  readonly isListening: boolean;
+  readonly result: Promise<readonly GuestTraffic[]>;
 }
 
 type Ends = readonly [source: NicEnd, target: NicEnd];
 type Counts = Known<readonly FrameCount[]>;
+
+interface HeardNic {
+  readonly ends: Ends;
+  readonly sent: Counts;
+  readonly registered: readonly GuestAddress[];
+  readonly dropsTags: boolean;
+}
 
 interface Shared<Result> {
   readonly result: Promise<Result>;
@@ -51,29 +66,52 @@ export class GuestTrafficTests {
   readonly #captures = new RecentMap<Shared<Counts>>();
   readonly #registered = new RecentMap<Shared<Known<readonly RegisteredVlans[]>>>();
   readonly #tests = new RecentMap<Shared<readonly FrameTest[]>>();
+  readonly #equalTests = new SharedWork<readonly FrameTest[]>();
+  readonly #sending = new Set<{
+    readonly host: HostName;
+    readonly frames: string;
+    readonly result: Promise<unknown>;
+  }>();
 
   constructor(world: ProofWorld) {
     this.#world = world;
   }
 
-  async run(question: TrafficQuestion, signal: AbortSignal): Promise<readonly GuestTraffic[]> {
+  async start(question: TrafficQuestion, signal: AbortSignal): Promise<StartedTraffic> {
     const { vm, source, target, sourceNetworking, targetNetworking } = question;
     const nics = vm.nics.filter(isConnected).flatMap((nic): Ends[] => {
       const [from, to] = [endOf(nic, source, sourceNetworking), endOf(nic, target, targetNetworking)];
       return from === undefined || to === undefined ? [] : [[from, to]];
     });
-    const heard = await Promise.all(
-      nics.map(async (ends) => ({ ends, sent: await this.#listen(question, ends, signal) })),
+    const asked = await Promise.all(
+      nics.map(async (ends) => {
+        const filters = await this.#filtersOf(question, ends, signal);
+        const dropsTags = filters.length > 0 && filters.every((filter) => filter.dropsTags === true);
+        const listens = showsTags(ends) && (!dropsTags || (await question.isFiltered(ends[0].nic.mac)));
+        const registered = filters.flatMap(({ mac, vlans }) => vlans.map((tag) => ({ mac, tag })));
+        return { ends, registered, listens, dropsTags };
+      }),
     );
-    const results: GuestTraffic[] = [];
-    // A host has only a few shells, so the NICs take turns.
-    for (const { ends, sent } of heard) results.push(await this.#trafficOf(question, ends, sent, signal));
-    return results;
+    const test = async (): Promise<readonly GuestTraffic[]> => {
+      const heard = await Promise.all(
+        asked.map(async (nic) => ({
+          ...nic,
+          sent: nic.listens ? await this.#listen(question, nic.ends, signal) : known([]),
+        })),
+      );
+      const results: GuestTraffic[] = [];
+      // The NICs take turns, because their test frames have the same sender.
+      for (const nic of heard) results.push(await this.#trafficOf(question, nic, signal));
+      return results;
+    };
+    const result = test();
+    // Prevents an unhandled rejection if another fact fails first.
+    result.catch(() => undefined);
+    return { isListening: asked.some(({ listens }) => listens), result };
   }
 
   async #listen({ isPlanned }: TrafficQuestion, ends: Ends, signal: AbortSignal): Promise<Counts> {
     const [source] = ends;
-    if (!showsTags(ends)) return known([]);
     if (isPlanned !== true) return await countAt(this.#world, source, atTap(source.nic, "sent"), signal);
     const [uplink] = uplinksFor(source, 0);
     if (uplink === undefined || uplink.vlan !== undefined) return known([]);
@@ -85,19 +123,18 @@ export class GuestTrafficTests {
     return all.known ? known(all.value.filter(({ mac }) => mac === source.nic.mac)) : all;
   }
 
-  async #registeredAt(
+  async #filtersOf(
     { vm, isPlanned }: TrafficQuestion,
     ends: Ends,
     signal: AbortSignal,
-  ): Promise<readonly GuestAddress[]> {
+  ): Promise<readonly RegisteredVlans[]> {
     if (!showsTags(ends)) return [];
     const [{ host, nic }] = ends;
     const read = async () => (await this.#world.hypervisor(host).guestVlans?.(vm.id, signal)) ?? [];
     const recent = isPlanned === true ? this.#recent(this.#registered, vm.id) : undefined;
     const all = await (recent ?? this.#share(this.#registered, vm.id, tryRead(read()), (one) => one.known, signal));
     if (!all.known) return [];
-    const own = all.value.filter(({ mac }) => mac === nic.mac || vm.nics.length === 1);
-    return own.flatMap(({ mac, vlans }) => vlans.map((tag) => ({ mac, tag })));
+    return all.value.filter(({ mac }) => mac === nic.mac || vm.nics.length === 1);
   }
 
   /** Tests small untagged frames beside tagged ones, because a trunk without a native VLAN drops only the former. */
@@ -113,11 +150,15 @@ export class GuestTrafficTests {
     return isLost(untagged?.arrives) && untagged?.worksOnSource !== true;
   }
 
-  async #trafficOf(question: TrafficQuestion, ends: Ends, sent: Counts, signal: AbortSignal): Promise<GuestTraffic> {
+  async #trafficOf(
+    question: TrafficQuestion,
+    { ends, sent, registered, dropsTags }: HeardNic,
+    signal: AbortSignal,
+  ): Promise<GuestTraffic> {
     const [source, target] = ends;
     const counts = sent.known ? sent.value : [];
     const heard = this.#withEarlier(`${question.vm.id} ${source.nic.mac}`, counts);
-    const used = [...heard, ...(await this.#registeredAt(question, ends, signal))];
+    const used = [...heard, ...registered];
     const tags = [...new Set(used.map(({ tag }) => tag))]
       .filter((tag) => forwardsTag(source, tag))
       .toSorted((one, other) => one - other);
@@ -138,6 +179,7 @@ export class GuestTrafficTests {
       };
     });
     const mayUseUntagged =
+      dropsTags ||
       !sent.known ||
       fullSize?.arrives.known === true ||
       counts.some(({ tag, family }) => tag === 0 && family !== undefined);
@@ -172,8 +214,30 @@ export class GuestTrafficTests {
     if (question.isPlanned === true && recent === undefined && areOrdinary(kinds))
       return kinds.map(() => ({ arrives: unknown("it is tested when the migration starts") }));
     const havePassed = (tests: readonly FrameTest[]): boolean => tests.every(({ arrives }) => hasArrived(arrives));
-    return await (recent ??
-      this.#share(this.#tests, key, testKinds(this.#world, question, ends, kinds, signal), havePassed, signal));
+    if (recent !== undefined) return await recent;
+    const work = async (wanted: AbortSignal) => await this.#testInTurn(question, ends, kinds, wanted);
+    const tests = tryRead(this.#equalTests.ask(key, work, signal)).then((read) =>
+      read.known ? read.value : kinds.map(() => ({ arrives: read })),
+    );
+    return await this.#share(this.#tests, key, tests, havePassed, signal);
+  }
+
+  /** All test frames of a host have one sender. Frames of another kind would fill the capture, and look like a loss. */
+  async #testInTurn(
+    question: TrafficQuestion,
+    ends: Ends,
+    kinds: readonly FrameKind[],
+    signal: AbortSignal,
+  ): Promise<readonly FrameTest[]> {
+    const [{ host, place }] = ends;
+    const frames = JSON.stringify([kinds, place]);
+    const others = [...this.#sending].filter((other) => other.host === host && other.frames !== frames);
+    const result = Promise.allSettled(others.map(async (other) => await other.result)).then(
+      async () => await testKinds(this.#world, question, ends, kinds, signal),
+    );
+    const own = { host, frames, result };
+    this.#sending.add(own);
+    return await result.finally(() => this.#sending.delete(own));
   }
 
   #recent<Result>(cache: RecentMap<Shared<Result>>, key: string): Promise<Result> | undefined {

@@ -16,7 +16,13 @@ export type NicFacts = Pick<
   | "bridgePaths"
   | "sourceFilters"
   | "networkMatches"
->;
+> &
+  LateFacts;
+
+export interface LateFacts {
+  /** Set while the source still listens to the guest. Until it resolves, the guest's VLANs and frame size are unknown. */
+  readonly lateTraffic?: Promise<readonly GuestTraffic[]> | undefined;
+}
 
 export interface NicQuestion {
   readonly vm: VmDescription | Promise<VmDescription>;
@@ -27,6 +33,8 @@ export interface NicQuestion {
   readonly vlanProofs?: VlanProofCache;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
+  /** The answer may have `lateTraffic`. */
+  readonly mayListenLate?: boolean | undefined;
   /** Tests only whether the broadcasts of the VM arrive. */
   readonly isOneWay?: boolean;
   readonly sourceIsSilent?: string;
@@ -58,14 +66,26 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
   // A reading of its own, so that a witness that answers too late does not count as unread in the rest of a plan.
   const ofWitness = async (host: HostName, inTime: AbortSignal): Promise<NetworkingReading> =>
     await networkingOf(world, host, { ...(await reading) }, inTime);
-  const [vlanProofs, guestTraffic, bridgePaths, sourceFilters] = await Promise.all([
+  const paths = readBridgePaths(world, asked, signal);
+  const isFiltered = async (mac: string): Promise<boolean> =>
+    (await paths).some((path) => path.mac === mac && path.sourceFirewall !== undefined);
+  const [vlanProofs, traffic, bridgePaths, sourceFilters] = await Promise.all([
     proofs,
-    proofCache.guestTraffic.run({ ...asked, networkingOf: ofWitness }, signal),
-    readBridgePaths(world, asked, signal),
+    proofCache.guestTraffic.start({ ...asked, isFiltered, networkingOf: ofWitness }, signal),
+    paths,
     readSourceFilters(world, source, asked.vm, signal),
   ]);
   const networkMatches = await proofCache.matches.find(asked, vlanProofs, signal);
-  return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters, networkMatches };
+  const found = { ...both, vlanProofs, bridgePaths, sourceFilters, networkMatches };
+  if (question.mayListenLate !== true || !traffic.isListening) return { ...found, guestTraffic: await traffic.result };
+  const open = unknown(`${source} still listens to the guest`);
+  const guestTraffic = asked.vm.nics.map(({ mac, mtu = standardMtu }) => ({
+    mac,
+    families: [],
+    vlans: open,
+    fullSize: { bytes: mtu, arrives: open },
+  }));
+  return { ...found, guestTraffic, lateTraffic: traffic.result };
 }
 
 /** Leaves out the guest's traffic and the source's filters, which a restart after a failure of the source cannot read. */

@@ -30,6 +30,9 @@ export interface PlanView {
   /** The images of hosts that the checks of this plan have read. */
   readonly images?: Map<HostName, Promise<HostImages>>;
   readonly hosts?: Map<HostName, Promise<Known<HostFacts>>>;
+  /** By source and target. */
+  readonly paths?: Map<string, Promise<MigrationNetworkFacts>>;
+  readonly settings?: SettingsWorld;
   readonly evpn: () => Promise<EvpnReading>;
 }
 
@@ -95,6 +98,8 @@ export class PlanNetwork {
       parts: this.#parts,
       images: this.#view?.images ?? new Map(),
       hosts: this.#view?.hosts ?? new Map(),
+      paths: this.#view?.paths ?? new Map(),
+      settings: this.#view?.settings ?? readingSettingsOnce(this.#world),
       evpn,
     };
     return this.#view;

@@ -20,7 +20,19 @@ const limits = {
   abortAgainMs: 5_000,
 } as const;
 
+export interface EffectOptions {
+  readonly world: World;
+  readonly journal: Journal;
+  readonly request: MoveRequest;
+  readonly verification: Promise<Verification> | undefined;
+  /** The VM's definition before the move; absent if another process started the move. */
+  readonly before?: DefinitionBefore;
+  /** Called between Prepare and Perform, before which the guest cannot be paused. A rejection ends the move. */
+  readonly awaitVerdict?: () => Promise<void>;
+}
+
 export class EffectRunner {
+  readonly #awaitVerdict: EffectOptions["awaitVerdict"];
   readonly #world: World;
   readonly #journal: Journal;
   readonly #request: MoveRequest;
@@ -37,13 +49,8 @@ export class EffectRunner {
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
 
-  constructor(
-    world: World,
-    journal: Journal,
-    request: MoveRequest,
-    verification: Promise<Verification> | undefined,
-    before: DefinitionBefore | undefined,
-  ) {
+  constructor({ world, journal, request, verification, before, awaitVerdict }: EffectOptions) {
+    this.#awaitVerdict = awaitVerdict;
     this.#world = world;
     this.#journal = journal;
     this.#request = request;
@@ -65,7 +72,7 @@ export class EffectRunner {
       case "prepare":
         return await this.#call("prepare", { kind: "prepared" }, async () => {
           await this.#openedTransfer.prepare(signal);
-          await Promise.all([this.#verification, this.#awaitPorts(signal)]);
+          await Promise.all([this.#awaitVerdict?.(), this.#verification, this.#awaitPorts(signal)]);
         });
       case "perform":
         return await this.#call(

@@ -59,6 +59,7 @@ const directionOf = ({ link, from }: Pick<LinkTraffic, "link" | "from">): string
 export class RateLimiter implements RateOffers {
   readonly #world: World;
   readonly #moves = new Map<MoveId, Keeping>();
+  readonly #released = new Map<MoveId, ChangedLimits>();
   readonly #links = new Map<string, BoundLink>();
   /** When the last move ended on each direction. */
   readonly #usedUntil = new Map<string, string>();
@@ -121,10 +122,17 @@ export class RateLimiter implements RateOffers {
   }
 
   changedLimits(id: MoveId): ChangedLimits {
-    return this.#moves.get(id)?.changed ?? {};
+    return this.#moves.get(id)?.changed ?? this.#released.get(id) ?? {};
   }
 
   end(id: MoveId): void {
+    this.release(id);
+    this.#released.delete(id);
+  }
+
+  /** Gives the rate of a finished copy to the other moves. Its changed limits stay known until `end`. */
+  release(id: MoveId): void {
+    this.#released.set(id, this.changedLimits(id));
     for (const path of this.#moves.get(id)?.links ?? [])
       this.#usedUntil.set(directionOf(path), this.#world.clock.timestamp());
     this.#moves.delete(id);

@@ -69,13 +69,7 @@ export interface MoveRun {
   readonly phases: Readonly<Record<string, number>>;
 }
 
-export interface RunOptions {
-  readonly world: World;
-  readonly journal: Journal;
-  readonly request: MoveRequest;
-  readonly verification: Promise<Verification> | undefined;
-  /** The VM's definition before the move; absent if another process started the move. */
-  readonly before?: DefinitionBefore;
+export interface RunOptions extends EffectOptions {
   /** Forwards frames to the target during the switch-over. The caller removes the hand-over after the move. */
   readonly handover: FrameHandover | undefined;
   readonly observer: MoveObserver;
@@ -98,7 +92,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     },
     () => undefined,
   );
-  const effects = new EffectRunner(world, journal, request, verification, options.before);
+  const effects = new EffectRunner(options);
   const abortController = new AbortController();
   setMaxListeners(controllerLimits.concurrentQuestions, abortController.signal);
   const timeline = new Timeline(() => world.clock.nowMs());

@@ -70,6 +70,7 @@ export async function transferAndVerify(
       journal,
       request,
       verification,
+      awaitVerdict: async () => await refuseIfBlocked(judged),
       before,
       handover,
       observer,
@@ -84,7 +85,7 @@ export async function transferAndVerify(
       cleanUpDisks(world, request, run, observer.fileLeft),
       restoreOnSource(world, journal, request, run.state, before),
     ]);
-    const { checks, predicted, network } = (await judged.refined) ?? judged;
+    const { checks, predicted, network } = (await judged.refined?.catch(() => undefined)) ?? judged;
     const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived, ...rates.changedLimits(request.id) };
     const measured = { ...network, links };
     const sent = figures === undefined ? undefined : onLinks(figures, request.plan?.disks, run.relayedBytes);
@@ -107,6 +108,12 @@ export async function transferAndVerify(
     const started = await verification?.catch(() => undefined);
     await Promise.all([started?.stop(), removeHandover(), world.removeQueues(request.source, request.id)]);
   }
+}
+
+/** @throws move.refused. */
+async function refuseIfBlocked({ late }: JudgedMove): Promise<void> {
+  const refusal = refusalOf((await late)?.checks ?? []);
+  if (refusal !== null) throw new TrunklineError("move.refused", refusal.message);
 }
 
 /** Starts `next` as soon as the result is known, without waiting for it. */
@@ -165,7 +172,8 @@ async function restoreOnSource(
   state: MoveState,
   before?: DefinitionBefore,
 ): Promise<readonly CheckResult[]> {
-  const isOnSource = state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
+  const isOnSource =
+    state.phase === "cancelled" || state.phase === "refused" || (state.phase === "failed" && state.runsOn === "source");
   if (!isOnSource) return [];
   const signal = world.clock.deadline(moveLimits.descriptionsMs);
   return await restoreCarried(journal, [world.hypervisor(source)], vm, signal, before);

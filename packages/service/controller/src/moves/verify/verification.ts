@@ -44,17 +44,24 @@ export interface Verification {
 
 export async function startVerification(
   world: InformedWorld,
-  { request, facts, predicted }: Pick<JudgedMove, "request" | "facts"> & Partial<Pick<JudgedMove, "predicted">>,
+  {
+    request,
+    facts: early,
+    predicted,
+    late,
+  }: Pick<JudgedMove, "request" | "facts" | "late"> & Partial<Pick<JudgedMove, "predicted">>,
   signal: AbortSignal,
 ): Promise<Verification> {
   const [opened, evpn] = await Promise.all([
-    openSession(world, facts, signal),
-    watchEvpn(world, { request, facts }, signal),
+    openSession(world, early, signal),
+    watchEvpn(world, { request, facts: early }, signal),
   ]);
   const session = opened !== undefined && "end" in opened ? opened : undefined;
   const remarks = opened === undefined || "end" in opened ? [] : [opened];
-  const pings = new NetworkWatch(world, request, facts.vm);
+  const pings = new NetworkWatch(world, request, early.vm);
   const listener = session === undefined ? pings : withPings(session, pings);
+  // If the late checks fail, the migration ends before its copy.
+  const facts = (await late?.catch(() => undefined))?.facts ?? early;
   const learn = async (until: AbortSignal): Promise<Learning> =>
     await watchLearning(world, facts.fabric, withConnectedNics(facts.vm), request.target, until);
   const stopped = new AbortController();

@@ -1,0 +1,47 @@
+/** The settings of the cluster for all migrations. With 0, Trunkline chooses. */
+import type { Inventory, InventoryHost } from "../inventory.ts";
+
+export interface MigrationSettings {
+  /** The least encryption of every live migration. */
+  readonly tls?: MoveRequest["tls"];
+  readonly connections?: number;
+  readonly maxDowntimeMs?: number;
+  /** Concurrent migrations from one host, and to one host. */
+  readonly concurrent?: number;
+}
+
+/** The setting of a host replaces that of the cluster. If both hosts have one, the lower one applies. */
+export function settingsBetween(
+  { hosts }: Inventory,
+  cluster: MigrationSettings,
+  { source, target }: Pick<MoveRequest, "source" | "target">,
+): Pick<MoveRequest, "connections" | "maxDowntimeMs"> {
+  const ends = hosts.filter(({ name }) => name === source || name === target);
+  const valueOf = (key: "connections" | "maxDowntimeMs"): number | undefined => {
+    const own = ends.flatMap(({ migration }) => migration?.[key] ?? []);
+    return own.length > 0 ? Math.min(...own) : unlessZero(cluster[key]);
+  };
+  return { connections: valueOf("connections"), maxDowntimeMs: valueOf("maxDowntimeMs") };
+}
+
+export type HostMigrationSettings = Omit<MigrationSettings, "tls">;
+
+/** @param changes 0 removes a setting of the host. */
+export function withMigrationSettings(
+  { migration: before, moveBudget: budget, ...host }: InventoryHost,
+  { concurrent, ...changes }: HostMigrationSettings,
+): InventoryHost {
+  const { connections, maxDowntimeMs, ...rest } = { ...before, ...defined(changes) };
+  const migration = {
+    ...rest,
+    ...defined({ connections: unlessZero(connections), maxDowntimeMs: unlessZero(maxDowntimeMs) }),
+  };
+  const moveBudget = concurrent === undefined ? budget : { in: concurrent, out: concurrent };
+  return {
+    ...host,
+    ...(Object.keys(migration).length > 0 && { migration }),
+    ...(moveBudget !== undefined && concurrent !== 0 && { moveBudget }),
+  };
+}
+
+const unlessZero = (value: number | undefined): number | undefined => (value === 0 ? undefined : value);
