@@ -23,6 +23,7 @@ import {
   hostScript,
   switchScript,
 } from "./testing/guest-configurations.fixture.ts";
+import type { GuestConfiguration } from "./testing/guest-configurations.fixture.ts";
 
 const seed = Number(process.env["TRUNKLINE_SEED"] ?? 1);
 const name = `guests${process.pid}`;
@@ -67,6 +68,13 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
   const folder = mkdtempSync(join(tmpdir(), "tl-guests-"));
   let [source, target] = ["kvm1", "kvm2"];
 
+  function configure(given: GuestConfiguration): void {
+      on("sw", switchScript(given, target));
+      for (const [role, host] of Object.entries({ source, target, peer: "kvm3" })) on(host, hostScript(given, role));
+      inside(guest, guestScript(given, peer));
+      inside(peer, guestScript(given, guest));
+  }
+
   beforeAll(async () => {
     const usual = readFileSync(new URL("../../lab/topologies/linux-hosts.yaml", import.meta.url), "utf8");
     const quiet =
@@ -84,13 +92,30 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
     rmSync(folder, { recursive: true, force: true });
   });
 
+  test.for([
+    ["refused after the target has started QEMU", false],
+    ["completed if the port has it", true],
+  ] as const)("a migration with a VLAN that only listening finds is %s", async ([, portHasVlan]) => {
+    const plain = { firewall: "none", spanningTree: "nowhere", hasSecondMac: false, mtu: 1500, portMtu: 1500 } as const;
+    configure({ ...plain, hasTag: true, portHasVlan });
+    const logOf = (host: string): string => on(host, "cat /var/log/libvirt/qemu/app1.log 2>/dev/null || true");
+    const [sourceLog, targetLog] = [logOf(source), logOf(target)];
+    const state = mkdtempSync(join(folder, "state-"));
+    const words = ["migrate", "app1", "--to", target, "--json", "--lab", name, "--state", state];
+    const { outcome, runsOn, checks } = (await new RunningCommand(words).ended).json as MoveReport;
+    expect(logOf(target).slice(targetLog.length)).toContain("starting up");
+    expect(logOf(source).slice(sourceLog.length).includes("initiating migration")).toBe(portHasVlan);
+    if (portHasVlan) [source, target] = [target, source];
+    expect({ outcome, runsOn }).toEqual({ outcome: portHasVlan ? "completed" : "refused", runsOn: source });
+    expect(checks.find(({ rule }) => rule === "guest-vlan")?.severity).toBe(portHasVlan ? "pass" : "block");
+    expect(on(target, "virsh list --all --name").trim()).toBe("");
+    expect(lostAt([`192.168.40.${guest}`], 20)).toEqual([]);
+  });
+
   test.for(guestConfigurationsOf(seed).map((given) => [JSON.stringify(given), given] as const))(
     "%s",
     async ([, given]) => {
-      on("sw", switchScript(given, target));
-      for (const [role, host] of Object.entries({ source, target, peer: "kvm3" })) on(host, hostScript(given, role));
-      inside(guest, guestScript(given, peer));
-      inside(peer, guestScript(given, guest));
+      configure(given);
       const addresses = addressesOf(given, guest);
       expect(lostAt(addresses, 40)).toEqual([]);
 

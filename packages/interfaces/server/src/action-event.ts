@@ -13,6 +13,7 @@ const withoutOwnEvent: ReadonlySet<string> = new Set<OperationId>([
   "vms.power",
   "vms.autostart",
   "hosts.migration-address",
+  "hosts.migration-settings",
   "hosts.set-names",
   "fabric.change",
   "service.set",

@@ -227,7 +227,10 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
 }
 
 const hasSameConnections = (one: InventoryHost, other: InventoryHost): boolean =>
-  isDeepStrictEqual({ ...one, power: [], migration: {}, names: {} }, { ...other, power: [], migration: {}, names: {} });
+  isDeepStrictEqual(
+    { ...one, power: [], migration: {}, names: {}, moveBudget: {} },
+    { ...other, power: [], migration: {}, names: {}, moveBudget: {} },
+  );
 
 function unknownHost(name: HostName, inventory: Inventory): TrunklineError {
   const names = inventory.hosts.map((host) => host.name);

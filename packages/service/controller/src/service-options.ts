@@ -1,4 +1,4 @@
-import type { MoveReport, UpdatedHost } from "@trunkline/model";
+import type { MigrationSettings, MoveReport, UpdatedHost } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { AlarmSending } from "./alarms/alarm-watch.ts";
 import type { LoadThresholds, StoreProblem } from "./alarms/find-alarms.ts";
@@ -11,7 +11,6 @@ import type { PoolSettings } from "./rules/cpu-enforcer.ts";
 import type { RetentionSettings } from "./tasks/retention.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import type { NetworkSettings } from "./network/measurements.ts";
-import type { AutomationPolicy } from "./moves/judged-move.ts";
 
 export interface ServiceOptions {
   readonly world: World;

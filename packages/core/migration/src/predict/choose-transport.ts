@@ -8,7 +8,13 @@ import type { MoveOptions, Transport, TransportChoice, Version } from "@trunklin
 import type { MoveFacts } from "../checks/facts.ts";
 import { knownProblems } from "../checks/version-checks.ts";
 import { limits } from "../limits.ts";
-import { compressionRatioOf, compressionSpeedOf, leastGain, oneConnectionOf } from "./learn-transport.ts";
+import {
+  compressionRatioOf,
+  compressionSpeedOf,
+  leastConnectionBps,
+  leastGain,
+  oneConnectionOf,
+} from "./learn-transport.ts";
 import { assumedPace } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 import { connectionsNeeded, connectionsWithinRate, knownRateBps, predict } from "./predict.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { assumedPace, paceOf } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
+import { predict } from "./predict.ts";
 
 const move = (change: Partial<FinishedMove> = {}): FinishedMove => ({
   bytesSent: 500_000_000,
@@ -20,6 +21,18 @@ describe("the pace between two hosts", () => {
   it("does not learn a rate from a move that sent almost nothing", () => {
     const idle = move({ copy: { firstRoundBytes: 2 ** 20, firstRoundMs: 4_000, dirtied: [] } });
     expect(paceOf([idle]).rateBps).toBe(assumedPace.rateBps);
+  });
+
+  it("overrules the capacity of a link after two slow copies; one only widens the range", () => {
+    const guest = { memoryInUseBytes: 8e9, memoryMiB: 8_192, history: [], rateBps: 10e9, maxDowntimeMs: 300 };
+    const [one, two] = [[move()], [move(), move()]].map((moves) => predict({ ...guest, pace: paceOf(moves) }));
+    expect(one?.totalMs).toBeLessThan(10_000);
+    expect(one?.ranges?.totalMs.high).toBeGreaterThan(80_000);
+    expect(two?.totalMs).toBeGreaterThan(80_000);
+  });
+
+  it("adds up the rates of copies that shared the link", () => {
+    expect(paceOf([move({ sharedBy: 4 })]).rateBps).toBe(4 * paceOf([move()]).rateBps);
   });
 
   it("is made of medians", () => {

@@ -1,5 +1,7 @@
 /** The settings of the cluster for all migrations. With 0, Trunkline chooses. */
+import { defined } from "../defined.ts";
 import type { Inventory, InventoryHost } from "../inventory.ts";
+import type { MoveRequest } from "../records/move.ts";
 
 export interface MigrationSettings {
   /** The least encryption of every live migration. */

@@ -104,7 +104,7 @@ export const balancePlanSchema = record("BalancePlan", {
   isIncomplete: z
     .boolean()
     .optional()
-    .describe("The time for checks ran out, so further migrations may help. Absent: false."),
+    .describe("Busy guests are still being measured, so the plan may change. Absent: false."),
   leftAlone: z
     .array(z.object({ vms: z.number(), why: z.string() }))
     .optional()

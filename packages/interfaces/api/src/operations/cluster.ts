@@ -13,7 +13,14 @@ import {
   vmTrafficSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
-import { hostListSchema, hostNamesBody, migrationAddressBody, newHostSchema, quarantineBody } from "../hosts.ts";
+import {
+  hostListSchema,
+  hostNamesBody,
+  migrationAddressBody,
+  migrationSettingsBody,
+  newHostSchema,
+  quarantineBody,
+} from "../hosts.ts";
 import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
 import { maintenanceAnswer, maintenanceBody, maintenanceSchema } from "../maintenance.ts";
 import { hostRef, plainText, vmRef } from "../names.ts";

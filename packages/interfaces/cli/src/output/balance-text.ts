@@ -20,7 +20,9 @@ export function balanceText(plan: BalancePlan, verbose = false): Lines {
   const count = hasMoves ? countText(moves.length, "migration") : "no migration";
   return [
     `${count} recommended at threshold ${threshold}${price === undefined ? "" : `; ${price}`}`,
-    ...(plan.isIncomplete === true ? ["  further migrations are not checked yet"] : []),
+    ...(plan.isIncomplete === true
+      ? ["  busy guests are still being measured, so the plan may change: run the command again in a minute"]
+      : []),
     ...movesText(plan, verbose),
     ...outcomesText(plan),
     ...held.map(({ host, why }) => `  skipped  ${host}: ${why}`),

@@ -71,7 +71,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await push(slider);
     await page.waitForURL(/threshold=5/);
     await page.getByText("trunkline balance --threshold 5 --apply").waitFor(timeout);
-    await page.getByText("Further migrations are not checked yet").waitFor({ state: "detached", ...timeout });
+    await page.getByText("Busy guests are still being measured").waitFor({ state: "detached", ...timeout });
     await press(page.getByRole("button", { name: /^Dismiss migration of / }).first());
     await page.getByRole("button", { name: /^Accept \d+ of \d+$/ }).waitFor();
     await press(page.getByRole("button", { name: /^Restore migration of / }));

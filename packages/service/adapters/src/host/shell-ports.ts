@@ -1,6 +1,7 @@
 /** Implements the ports to the operating system of a host with commands. */
 import type { HostName } from "@trunkline/model";
 import type { HostPorts } from "@trunkline/ports";
+import { forReading } from "../shell/host-shell.ts";
 import type { HostShell } from "../shell/host-shell.ts";
 import { shellFiles } from "./files/shell-files.ts";
 import { shellFirmware } from "./files/shell-firmware.ts";

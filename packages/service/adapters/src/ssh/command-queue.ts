@@ -1,6 +1,7 @@
 /** Gives commands to the shells of one ssh connection, in the order of their arrival. A shell with a stuck command is not reused. */
 import { TrunklineError } from "@trunkline/model";
-import { unlessAborted } from "@trunkline/ports";
+import { deferred, unlessAborted } from "@trunkline/ports";
+import type { Deferred } from "@trunkline/ports";
 import { adapterLimits } from "../limits.ts";
 import type { ShellOptions, ShellResult } from "../shell/host-shell.ts";
 import { systemClock } from "../system/system-clock.ts";
@@ -24,7 +25,7 @@ interface Started {
   readonly result: Promise<ShellResult>;
 }
 
-interface Waiting extends PromiseWithResolvers<Started> {
+interface Waiting extends Deferred<Started> {
   readonly run: (shell: RemoteShell) => Promise<ShellResult>;
   callers: number;
 }
@@ -49,7 +50,7 @@ export class CommandQueue {
     if (parallel !== undefined) return this.#started(parallel.run(command, before, needsFirstLineOnly));
     const key = onlyReads === true ? JSON.stringify([before, command, input]) : Symbol("command");
     const waiting = this.#waiting.get(key) ?? {
-      ...Promise.withResolvers<Started>(),
+      ...deferred<Started>(),
       run: async (shell) => await shell.run(command, before, input),
       callers: 0,
     };

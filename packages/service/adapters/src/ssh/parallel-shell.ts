@@ -5,10 +5,13 @@
  * Each line of output begins with the number of its command. Short lines do not mix, because a write of up to 512 bytes
  * to a pipe is atomic (POSIX, PIPE_BUF).
  */
+import { shellWord } from "@trunkline/model";
+import { deferred, sharedLimits } from "@trunkline/ports";
+import type { Deferred } from "@trunkline/ports";
 import type { ShellResult } from "../shell/host-shell.ts";
 import type { RemoteShell } from "./remote-shell.ts";
 
-interface Running extends PromiseWithResolvers<ShellResult> {
+interface Running extends Deferred<ShellResult> {
   readonly needsFirstLineOnly: boolean;
   readonly result: { status: number; stdout: string; stderr: string };
 }
@@ -35,7 +38,7 @@ export class ParallelShell {
     const id = this.#count;
     // A command that is killed together with its shell reports no status.
     const result = { status: 255, stdout: "", stderr: "" };
-    const running = { ...Promise.withResolvers<ShellResult>(), needsFirstLineOnly, result };
+    const running = { ...deferred<ShellResult>(), needsFirstLineOnly, result };
     this.#running.set(id, running);
     const words = [...before, ...command.map(shellWord)].join(" ");
     const output = `{ (${words}) </dev/null 5>&-; echo "${id} status $?" >&5; } | label "${id} stdout" >&5`;

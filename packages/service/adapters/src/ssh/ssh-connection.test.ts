@@ -82,6 +82,30 @@ describe("the ssh connection to a host", () => {
     expect(await longResult).toMatchObject({ code: "host.unreachable", message: expect.stringContaining("sleep") });
   });
 
+  it("runs any number of listening commands at once, and keeps their results apart", async () => {
+    const ssh = standInSsh();
+    const shell = sshShell("kvm1", connectionWith(ssh));
+    const numbers = Array.from({ length: 12 }, (_, at) => at);
+    // Each command ends only after all have started.
+    const script = `echo >>"$0"; while [ "$(wc -l <"$0")" -lt 12 ]; do sleep 0.05; done; printf ' a\\\\%s\\n\\n' $1; echo b$1 >&2; exit $1`;
+    const options = () => ({ timeoutMs: 60_000, signal: new AbortController().signal, listens: true });
+    const command = ["timeout", "60", "sh", "-c", script, `${ssh.program}.started`];
+    const results = await Promise.all(numbers.map(async (at) => await shell.run([...command, String(at)], options())));
+    expect(results).toEqual(numbers.map((at) => ({ status: at, stdout: ` a\\${at}\n\n`, stderr: `b${at}\n` })));
+    expect(ssh.calls()).toHaveLength(2);
+  });
+
+  it.each([
+    [true, 2],
+    [false, 4],
+  ])("lets equal commands share a run that has not begun, if they only read: %s", async (onlyReads, runs) => {
+    const connection = connectionWith(standInSsh());
+    await run(connection, ["true"]);
+    const options = { timeoutMs: 60_000, signal: never, onlyReads };
+    const ask = async () => (await sshShell("kvm1", connection).run(["sh", "-c", "echo $$"], options)).stdout;
+    expect(new Set(await Promise.all([ask(), ask(), ask(), ask()])).size).toBe(runs);
+  });
+
   it("returns exit status, output and errors of a command separately", async () => {
     const connection = connectionWith(standInSsh());
     expect(await run(connection, ["sh", "-c", "echo out; printf bad >&2; exit 3"])).toEqual({

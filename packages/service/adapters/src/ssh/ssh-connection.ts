@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@trunkline/model";
 import { unlessAborted, sharedLimits } from "@trunkline/ports";
+import { CommandQueue } from "./command-queue.ts";
 import { retryDropped } from "./retry-dropped.ts";
 import { RemoteShell } from "./remote-shell.ts";
 import { sshFailure } from "./ssh-failure.ts";

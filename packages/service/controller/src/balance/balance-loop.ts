@@ -17,6 +17,7 @@ import type {
   Rule,
   Snapshot,
 } from "@trunkline/model";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import type { BatchController } from "../moves/batch-controller.ts";
 import type { PreviewedMoves } from "../state/recent-previews.ts";
@@ -119,7 +120,7 @@ export class BalanceLoop implements BalancePlane {
   /** Makes the complete plan, whose measurements the next quick plans use. */
   async #refine({ threshold, maxMoves }: BalanceSpec): Promise<void> {
     const { signal } = this.#abortController;
-    await withOwnSignal(signal, async (own) => await this.#planOf({ threshold, maxMoves }, own)).catch(
+    await withOwnSignal(signal, async (own) => void (await this.#planOf({ threshold, maxMoves }, own))).catch(
       (error: unknown) => {
         if (!signal.aborted)
           this.#options.log.warn(`could not measure the guests for the balance: ${messageOf(error)}`);

@@ -8,7 +8,7 @@ import type { BalanceAutomation, BalancePlan, HostName, Recommendation, Snapshot
 import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
 import type { JournalMove, Store } from "@trunkline/ports";
-import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
+import type { DirtyRateWatch, DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { AutomationPolicy } from "../moves/judged-move.ts";

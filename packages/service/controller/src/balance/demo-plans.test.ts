@@ -60,6 +60,24 @@ test("plans that measure busy guests for a slow host answer within a minute, and
   expect([complete[0], complete.at(-1)]).toEqual([false, true]);
 });
 
+test("a quick plan comes within 3 s, and its guests are measured in the background", async () => {
+  const vms = demo.vms?.map((vm) => ({ ...vm, nics: [{ vlans: [] }] })) ?? [];
+  await inCluster({ vms, ...(fabric && { fabric }) }, async (service, clock) => {
+    await service.hosts.add(spare, "ann");
+    const complete: boolean[] = [];
+    while (complete.length < 5 && complete.at(-1) !== true) {
+      await clock.sleep(complete.length === 0 ? 30_000 : 60_000, never);
+      const beganMs = clock.nowMs();
+      const plan = await service.balance.plan({ threshold: 3, maxMoves: 100, isQuick: true }, never);
+      console.log(clock.nowMs() - beganMs, plan.moves.length, plan.isIncomplete);
+      expect(clock.nowMs() - beganMs).toBeLessThan(3_000);
+      expect(plan.moves).not.toEqual([]);
+      complete.push(plan.isIncomplete !== true);
+    }
+    expect([complete[0], complete.at(-1)]).toEqual([false, true]);
+  });
+});
+
 test("load balancing saves traffic between the sites, but fills no host's memory for it", async () => {
   await inCluster({ ...(fabric && { fabric }) }, async (service, clock) => {
     await clock.sleep(30_000, never);

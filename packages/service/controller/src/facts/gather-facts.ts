@@ -29,6 +29,7 @@ import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host/host-needs.ts";
 import { hostSettings } from "./host/host-settings.ts";
 import { inspectDisks } from "./disks/local-disks.ts";
+import type { LateFacts } from "./network/inspect-nics.ts";
 import { overNetwork, testMigrationPath } from "./network/migration-path.ts";
 import type { StoredDisks } from "./disks/local-disks.ts";
 import { usersOfVariables } from "./disks/disk-users.ts";

@@ -3,6 +3,7 @@ import type {
   Batch,
   Evacuation,
   EvacuationPlan,
+  HostMigrationSettings,
   HostName,
   HostObservation,
   HostProfile,

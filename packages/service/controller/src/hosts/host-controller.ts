@@ -1,5 +1,14 @@
-import { commandLine, countText, hasOwnNames, hostName, TrunklineError, namesOfHost } from "@trunkline/model";
+import {
+  TrunklineError,
+  commandLine,
+  countText,
+  hasOwnNames,
+  hostName,
+  namesOfHost,
+  withMigrationSettings,
+} from "@trunkline/model";
 import type {
+  HostMigrationSettings,
   HostName,
   HostObservation,
   HostProfile,

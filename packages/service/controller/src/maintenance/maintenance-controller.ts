@@ -69,6 +69,7 @@ import type { AfterStep } from "../concurrency/reconciler.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
 import type { WakeFor } from "../state/wake-for.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
+import { PreviewedVerdicts } from "./previewed-verdicts.ts";
 
 const limits = {
   /** Maximum time to check the migrations of an evacuation in advance. Each migration is checked again before it starts. */

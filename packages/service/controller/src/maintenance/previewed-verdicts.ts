@@ -1,4 +1,6 @@
 /** Lets an evacuation start with the checks of the preview right before it. Each migration is checked again when it starts. */
+import { isBlocked } from "@trunkline/model";
+import type { Evacuation, HostName } from "@trunkline/model";
 import { KnownVerdicts } from "@trunkline/scheduler";
 import type { Clock } from "@trunkline/ports";
 

@@ -1,6 +1,7 @@
 /** Plans the copy of a migration, and has `judgeVm` judge it. */
 import { firstSampleMs, memoryTraffic } from "@trunkline/migration";
 import type { IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
+import { defined, settingsBetween } from "@trunkline/model";
 import type {
   DirtySample,
   HostName,
@@ -11,6 +12,7 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
+import { lowCpuRatio } from "@trunkline/scheduler";
 import { evpnMoves } from "../facts/network/evpn-moves.ts";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import { judgeVm } from "./judge-vm.ts";

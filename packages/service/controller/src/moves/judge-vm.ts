@@ -14,13 +14,22 @@ import {
 } from "@trunkline/migration";
 import type { MoveFacts, Purpose, StreamFacts } from "@trunkline/migration";
 import { TrunklineError, isBlocked } from "@trunkline/model";
-import type { CheckResult, HostName, MoveRequest, Prediction, Snapshot, VmObservation } from "@trunkline/model";
+import type {
+  CheckResult,
+  HostName,
+  MoveRequest,
+  Prediction,
+  Snapshot,
+  VmDescription,
+  VmObservation,
+} from "@trunkline/model";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { withoutSourceTraffic } from "../facts/network/inspect-nics.ts";
+import type { LateFacts } from "../facts/network/inspect-nics.ts";
 import { isOwnVm } from "../hosts/own-vm.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { controllerLimits } from "../limits.ts";

@@ -4,6 +4,7 @@ import type {
   CheckResult,
   HostName,
   LinkTraffic,
+  MigrationSettings,
   MoveId,
   MoveRequest,
   NetworkReport,

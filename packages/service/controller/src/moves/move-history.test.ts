@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
-import type { MoveId } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
-import { loneMoves } from "./lone-moves.ts";
+import { finishedBeside, historyOf } from "./move-history.ts";
 
 const at = (seconds: number): string => new Date(seconds * 1_000).toISOString();
 
@@ -11,18 +10,27 @@ const moveOf = (id: string, phase: string, fromS: number, toS?: number): Journal
     state: { phase },
     createdAt: at(fromS),
     changedAt: at(toS ?? fromS),
-    report: toS === undefined ? null : { measured: { moveMs: (toS - fromS) * 1_000 } },
+    report:
+      toS === undefined
+        ? null
+        : { outcome: "completed", measured: { bytesSent: 1, downtimeMs: 1, moveMs: (toS - fromS) * 1_000 } },
   }) as JournalMove;
 
-it("leaves out moves that ran beside a finished or a running one", () => {
+it("counts the finished and running moves that ran beside each move", () => {
   const moves = [
     moveOf("waiting", "queued", 0),
-    moveOf("planned", "preparing", 0),
     moveOf("alone", "completed", 0, 10),
     moveOf("first of two", "completed", 10, 20),
     moveOf("second of two", "completed", 15, 25),
     moveOf("beside a running one", "completed", 30, 40),
     moveOf("running", "copying", 35),
   ];
-  expect(loneMoves(moves, "planned" as MoveId).map(({ request }) => request.id)).toEqual(["alone"]);
+  expect(finishedBeside(moves, () => true).map(({ sharedBy }) => sharedBy)).toEqual([1, 1.5, 1.5, 1.5]);
+});
+
+it("remembers the last compression of a VM after many plain migrations", () => {
+  const plain = { bytesSent: 1, totalMs: 1, downtimeMs: 1, rounds: 1, phases: {} };
+  const compressed = { ...plain, copy: { firstRoundBytes: 9, firstRoundMs: 1, compressedBytes: 9, dirtied: [] } };
+  const history = historyOf([...Array.from({ length: 20 }, () => plain), compressed, { ...compressed }]);
+  expect(history.slice(5)).toEqual([compressed]);
 });

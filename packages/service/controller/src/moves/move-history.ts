@@ -1,4 +1,6 @@
 /** Turns records of the journal into the figures from which predictions learn. */
+import type { FinishedMove } from "@trunkline/migration";
+import type { HostName, MoveRequest } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 
 const limits = {

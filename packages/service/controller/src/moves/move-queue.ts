@@ -15,10 +15,10 @@ import { setMaxListeners } from "node:events";
 import { budgetPaths } from "@trunkline/fabric";
 import { CopyCurve, initialState, isOver } from "@trunkline/migration";
 import type { PathFinder } from "@trunkline/fabric";
-import { admit } from "@trunkline/scheduler";
-import { TrunklineError, countText, messageOf, networkOf, taskId } from "@trunkline/model";
+import { TrunklineError, countText, holdsMemory, messageOf, networkOf, taskId } from "@trunkline/model";
+import { deferred, refuseReadOnly } from "@trunkline/ports";
+import { admit, isQuietVm } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
-import { refuseReadOnly } from "@trunkline/ports";
 import type { JournalMove, Store } from "@trunkline/ports";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -43,6 +43,7 @@ import { executeManagedMove } from "./managed/execute-managed.ts";
 import { foreignMoves } from "./managed/foreign-moves.ts";
 import type { JudgedManagedMove } from "./managed/judge-managed.ts";
 import type { TaskLog } from "../state/task-log.ts";
+import { withSlots } from "./with-slots.ts";
 
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */
@@ -421,7 +422,7 @@ export class MoveQueue {
       running.curve.observe(progress);
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
-    const success = Promise.withResolvers<boolean>();
+    const success = deferred<boolean>();
     const phase: typeof events.phase = (name, state) => {
       running.isQueued &&= state.phase === "queued";
       events.phase(name, state);

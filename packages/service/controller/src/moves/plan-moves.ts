@@ -2,13 +2,15 @@
 import { budgetPaths } from "@trunkline/fabric";
 import { addedBetweenSitesBps, batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
 import type { ScheduledMove } from "@trunkline/migration";
-import { holdsMemory, networkOf, planFacts, unknownsOf } from "@trunkline/model";
+import { holdsMemory, isBlocked, networkOf, planFacts, unknownsOf } from "@trunkline/model";
 import type { BatchPlan, MoveOptions, MoveOrigin } from "@trunkline/model";
-import type { BatchInput, PlacementQuestion } from "@trunkline/scheduler";
+import { isQuietVm } from "@trunkline/scheduler";
+import type { BatchInput, KnownVerdicts, PlacementQuestion } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
 import { askFabric } from "../network/fabric-view.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
+import { withSlots } from "./with-slots.ts";
 
 export type PlanInput = Pick<BatchInput, "snapshot" | "arrivals" | "verdictOf" | "isUnlikely" | "pathOf">;
 

@@ -1,7 +1,7 @@
 /** When a move waits for the measurement of its dirty rate. The real service runs in virtual time. */
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
-import type { Inventory, MoveRequest } from "@trunkline/model";
+import type { Inventory, MoveOptions, MoveRequest } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
@@ -14,7 +14,7 @@ const never = new AbortController().signal;
 const names = ["h1", "h2"];
 
 /** @returns the seconds from the request to the start, for a move to h2 and one back. 1 GiB takes about 9 s. */
-async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1): Promise<readonly number[]> {
+async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1, options: Partial<MoveOptions> = { allowPostCopy: true }): Promise<readonly number[]> {
   const clock = new VirtualClock();
   const writes = { dirtyRateBps: writtenMiBps * 8 * 2 ** 20, workingSetMiB: writtenMiBps * 10 };
   const vms = [{ name: "web", host: "h1", memoryMiB, ...writes, vcpus: 1, cpuDemand: cpuRatio }];
@@ -27,7 +27,7 @@ async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1):
     await service.start();
     for (const target of names.toReversed()) {
       await clock.sleep(120_000, never);
-      const spec = { ...defaultMoveOptions, vm: "web", target: hostName(target) };
+      const spec = { ...defaultMoveOptions, ...options, vm: "web", target: hostName(target) };
       const { request } = await service.moves.request(spec, "ann");
       const askedMs = clock.nowMs();
       for (
@@ -45,11 +45,11 @@ async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1):
   return waits;
 }
 
-it("a quiet guest waits for one short measurement, and for none once a move has shown how much it writes", async () => {
+it("if post-copy is allowed, a quiet guest waits for one short measurement, and for none once a move has shown how much it writes", async () => {
   expect(await waitsOf(1_024, 0.1)).toEqual([1, 0]);
 });
 
-it("a quiet guest waits for the long measurement if the short one shows many writes", async () => {
+it("if post-copy is allowed, a quiet guest waits for the long measurement if the short one shows many writes", async () => {
   const [first] = await waitsOf(1_024, 0.1, 40);
   expect(first).toBeGreaterThan(2);
 });
@@ -57,8 +57,13 @@ it("a quiet guest waits for the long measurement if the short one shows many wri
 it.each([
   ["a busy guest", 1_024, 0.9],
   ["a long move", 6_144, 0.1],
-])("%s always waits for the measurement", async (_, memoryMiB, cpuRatio) => {
+])("if post-copy is allowed, %s always waits for the measurement", async (_, memoryMiB, cpuRatio) => {
   expect(Math.min(...(await waitsOf(memoryMiB, cpuRatio)))).toBeGreaterThan(2);
+});
+
+it("a busy guest starts at once if throttling ends every copy, and is measured first at a lower rate", async () => {
+  expect(await waitsOf(1_024, 0.9, 40, {})).toEqual([0, 0]);
+  expect(Math.min(...(await waitsOf(1_024, 0.9, 1, { maxRateBps: 2e8 })))).toBeGreaterThan(2);
 });
 
 it.each([

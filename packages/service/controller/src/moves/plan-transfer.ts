@@ -3,6 +3,7 @@ import {
   chooseTransport,
   closerSamples,
   diskCopiesOf,
+  fastestWrites,
   isOnEdge,
   knownRateBps,
   longSampleMs,
@@ -17,14 +18,15 @@ import {
   worstOf,
 } from "@trunkline/migration";
 import { defined } from "@trunkline/model";
-import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
-import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
+import type { IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
+import type { DirtySample, DiskCopy, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { Journal, JournalMove, World } from "@trunkline/ports";
+import type { Journal, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { JudgedMove } from "./judged-move.ts";
-import { loneMoves } from "./lone-moves.ts";
+import { finished, finishedBeside, historyOf, isSamePath, recentOf, sentBy } from "./move-history.ts";
 
 const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */

@@ -1,4 +1,4 @@
-import { commandLine, countText } from "@trunkline/model";
+import { commandLine, countText, defined } from "@trunkline/model";
 import type {
   HostName,
   CheckResult,

@@ -2,6 +2,7 @@
 import type { CopyCurve, MoveState } from "@trunkline/migration";
 import type { MoveId, MoveRequest, Prediction, WaitReason } from "@trunkline/model";
 import type { JournalMove, TransferProgress } from "@trunkline/ports";
+import type { MoveInFlight } from "@trunkline/scheduler";
 import type { MoveQueueStatus } from "../plane/control-plane.ts";
 
 export interface WaitingMove {

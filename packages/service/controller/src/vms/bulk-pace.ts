@@ -1,7 +1,7 @@
 import { paceOf } from "@trunkline/migration";
 import type { BulkPace } from "@trunkline/scheduler";
 import type { JournalMove, World } from "@trunkline/ports";
-import { finished } from "../moves/plan-transfer.ts";
+import { finished } from "../moves/move-history.ts";
 
 export function bulkPaceOf(
   { inventory }: Pick<World, "inventory">,

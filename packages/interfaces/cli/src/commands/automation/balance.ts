@@ -82,8 +82,10 @@ async function balance(options: BalanceOptions): Promise<void> {
   });
   try {
     const acting = { acts: options.apply === true };
-    const balanced = await withClient(options, acting, async ({ client }): Promise<Balanced> => {
-      const plan = await planOf(client, threshold, maxMoves);
+    const balanced = await withClient(options, acting, async ({ client, isEmbedded }): Promise<Balanced> => {
+      // Only a controller can go on measuring after the answer. Migrations and programs need the final plan.
+      const isQuick = !isEmbedded && options.apply !== true && options.json !== true;
+      const plan = await planOf(client, threshold, maxMoves, isQuick);
       if (options.apply !== true || plan.moves.length === 0) return { plan };
       if (options.json !== true) note(balanceText(plan, options.verbose));
       const moves = plan.moves.flatMap(({ vm, target, isTemporary }) => (isTemporary ? [] : [{ vm, target }]));
@@ -130,11 +132,12 @@ async function planOf(
   client: Client,
   threshold: BalanceThreshold | undefined,
   maxMoves: number | undefined,
+  isQuick = false,
 ): Promise<BalancePlan> {
-  const query = { threshold, maxMoves };
+  const query = { threshold, maxMoves, measure: isQuick ? ("later" as const) : undefined };
   for (let requests = 1; ; requests += 1) {
     const plan = await client.call("balance.show", { query }, { signal: requestTimeout("long") });
-    if (plan.isIncomplete !== true || requests === maxPlanRequests) return plan;
+    if (isQuick || plan.isIncomplete !== true || requests === maxPlanRequests) return plan;
     note("measuring further busy guests");
   }
 }

@@ -5,8 +5,9 @@ import type { HostName, HostNames, RememberedNames } from "@trunkline/model";
 import { withClient } from "../../access/open-client.ts";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
+import { note } from "../../output/note.ts";
 import { printJson, printText } from "../../output/print.ts";
-import { repeated } from "../vms/move-options.ts";
+import { durationOf, repeated } from "../vms/move-options.ts";
 
 interface SetOptions extends GlobalOptions {
   readonly connections?: string;
@@ -65,7 +66,10 @@ async function setSettings(name: HostName, options: SetOptions): Promise<void> {
   const { maxDowntime } = options;
   const body = {
     connections: countOf("--connections", options.connections),
-    maxDowntimeMs: maxDowntime === undefined || maxDowntime === "0" ? countOf("--max-downtime", maxDowntime) : DUR,
+    maxDowntimeMs:
+      maxDowntime === undefined || maxDowntime === "0"
+        ? countOf("--max-downtime", maxDowntime)
+        : durationOf("--max-downtime", maxDowntime, "ms"),
     concurrent: countOf("--concurrent", options.concurrent),
   };
   await withClient(options, { acts: true }, async ({ client }) => {

@@ -4,6 +4,7 @@ import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
 import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import { forReading } from "../../shell/host-shell.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-images.ts";

@@ -1,9 +1,10 @@
 import { known, unknown } from "@trunkline/migration";
 import type { HostSettings, ImageMount, StreamFacts } from "@trunkline/migration";
-import { renamedVm } from "@trunkline/model";
+import { remembered, renamedVm } from "@trunkline/model";
 import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
+import type { OperatingSystem, World } from "@trunkline/ports";
+import type { Work } from "../../concurrency/shared-work.ts";
 import { filesOf } from "../disks/local-disks.ts";
 import { readSelinuxDenials } from "./selinux.ts";
 

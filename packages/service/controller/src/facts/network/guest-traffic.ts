@@ -9,6 +9,7 @@ import type { FrameTest, GuestTraffic, GuestVlan, Known } from "@trunkline/migra
 import type { HostName, VmNic } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { CountRequest, FrameCount, GuestAddress, RegisteredVlans } from "@trunkline/ports";
+import { SharedWork } from "../../concurrency/shared-work.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { RecentMap } from "../../knowledge/recent-map.ts";
 import type { NetworkingReading } from "../../network/host-bridges.ts";

@@ -1,5 +1,5 @@
-import { unknown } from "@trunkline/migration";
-import type { MoveFacts } from "@trunkline/migration";
+import { standardMtu, unknown } from "@trunkline/migration";
+import type { GuestTraffic, MoveFacts } from "@trunkline/migration";
 import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";

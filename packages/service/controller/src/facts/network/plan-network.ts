@@ -3,7 +3,7 @@
  * cost seconds in a large cluster.
  */
 import type { Fabric } from "@trunkline/fabric";
-import type { Known } from "@trunkline/migration";
+import type { Known, MigrationNetworkFacts } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostFacts, HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
@@ -17,6 +17,8 @@ import { readLinuxHosts } from "../../network/read-hosts.ts";
 import type { HostReadings } from "../../network/read-hosts.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import type { HostImages } from "../disks/host-images.ts";
+import { readingSettingsOnce } from "../host/host-settings.ts";
+import type { SettingsWorld } from "../host/host-settings.ts";
 import type { VmParts } from "../vm-parts.ts";
 import { fewPerHost } from "../../concurrency/few-per-host.ts";
 

@@ -2,7 +2,7 @@ import type { HostAnswers, MoveCall, MoveEffect, MoveEvent } from "@trunkline/mi
 import { TrunklineError, assert, messageOf } from "@trunkline/model";
 import type { CheckResult, MigrationEndpoint, MoveFailure, MoveRequest } from "@trunkline/model";
 import type { Hypervisor, Journal, Transfer, TransferOptions, World } from "@trunkline/ports";
-import { rateBoundOf } from "../plan-transfer.ts";
+import { rateBoundOf } from "../move-history.ts";
 import type { VerificationResult, Verification } from "../verify/verification.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { copyUefiVariables } from "../../definitions/vm-files.ts";

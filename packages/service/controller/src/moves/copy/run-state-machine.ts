@@ -8,15 +8,15 @@
 import { setMaxListeners } from "node:events";
 import { CopyCurve, CopyTracer, canGiveUp, initialState, isAtRest, isCancellable, step } from "@trunkline/migration";
 import type { MoveEvent, MovePhase, MoveState } from "@trunkline/migration";
-import type { CopyPoint, CopyTrace, MoveRequest, TransferFigures, VmDisk } from "@trunkline/model";
-import type { FrameHandover, HypervisorEvent, Journal, World } from "@trunkline/ports";
+import type { CopyPoint, CopyTrace, TransferFigures, VmDisk } from "@trunkline/model";
+import type { FrameHandover, HypervisorEvent } from "@trunkline/ports";
 import type { VerificationResult, Verification } from "../verify/verification.ts";
 import { EffectRunner } from "./effects.ts";
+import type { EffectOptions } from "./effects.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
 import type { MoveObserver } from "../../state/move-observer.ts";
 import { sendToBothInTime, steerCopy } from "./steer-copy.ts";
 import type { CopyWatch } from "./steer-copy.ts";
-import type { DefinitionBefore } from "../stored-definition.ts";
 import { TargetStorage } from "./target-storage.ts";
 import { controllerLimits } from "../../limits.ts";
 

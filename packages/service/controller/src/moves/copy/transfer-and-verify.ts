@@ -1,8 +1,9 @@
-import { noHandoverRemark, renamedNic, renamedVm } from "@trunkline/model";
+import { TrunklineError, noHandoverRemark, renamedNic, renamedVm } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures, Journal } from "@trunkline/ports";
+import { refusalOf } from "../../disks/disk-move-report.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { reportOf } from "../report.ts";

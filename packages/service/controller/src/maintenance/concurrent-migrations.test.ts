@@ -1,0 +1,67 @@
+/** How many migrations an evacuation runs at once, and with which settings. The real service runs in virtual time. */
+import { expect, test } from "vitest";
+import { hostName, withMigrationSettings } from "@trunkline/model";
+import type { HostMigrationSettings } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
+import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
+import { Service } from "../index.ts";
+
+const never = new AbortController().signal;
+const names = ["h1", "h2"];
+const h1 = hostName("h1");
+
+interface Given {
+  readonly linkBps?: number;
+  readonly cpuThreads?: number;
+  readonly cpuDemand?: number;
+  readonly migration?: HostMigrationSettings;
+  readonly ofHost?: HostMigrationSettings;
+}
+
+async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, migration, ofHost }: Given) {
+  const clock = new VirtualClock();
+  const hosts = names.map((name) => ({ name, memoryMiB: 16_384, cpuThreads }));
+  const guest = { host: "h1", memoryMiB: 256, vcpus: 1, cpuDemand, dirtyRateBps: 1e6 };
+  const vms = Array.from({ length: 9 }, (_, at) => ({ name: `vm${at}`, ...guest }));
+  const { world } = new SimulatedCluster({ hosts, vms, ...oneSwitch(names, linkBps), seed: 1, clock }).connect("one");
+  const store = await openStore({ path: ":memory:", clock });
+  const fixed = { as: "service", observeIntervalMs: 5_000, maxMoves: 16, log: silentLog } as const;
+  const service = new Service({ ...fixed, world, store, migration });
+  const play = async () => {
+    const [source] = world.inventory.hosts;
+    if (source && ofHost) await world.attach(withMigrationSettings(source, ofHost));
+    await service.start();
+    await clock.sleep(20_000, never);
+    const { waves } = await service.hosts.previewEvacuation(h1, never);
+    await service.hosts.enterMaintenance(h1, "ann");
+    let most = 0;
+    for (let look = 0; look < 200; look += 1) {
+      await clock.sleep(400, never);
+      const open = await store.journal.unfinished();
+      most = Math.max(most, open.filter(({ state }) => !["queued", "announcing"].includes(state.phase)).length);
+    }
+    const moves = await store.journal.pageMoves({ limit: 20 });
+    expect(moves.map(({ state }) => state.phase)).toEqual(vms.map(() => "completed"));
+    await service.stop(AbortSignal.abort());
+    return { planned: waves[0]?.length, most, plan: moves[0]?.request.plan };
+  };
+  return await clock.run(play()).finally(async () => await store.close());
+}
+
+test.each<[Given, number]>([
+  [{}, 8],
+  [{ linkBps: 1e9 }, 4],
+  [{ linkBps: 5e8 }, 2],
+  [{ cpuThreads: 2 }, 4],
+  [{ cpuDemand: 0.9 }, 2],
+  [{ migration: { concurrent: 3 } }, 3],
+  [{ migration: { concurrent: 3 }, ofHost: { concurrent: 1 } }, 1],
+])("with %j, plan and evacuation have %i migrations at once", async (given, count) => {
+  expect(await evacuate(given)).toMatchObject({ planned: count, most: count });
+});
+
+test("an evacuation uses the settings of its hosts, and otherwise those of the cluster", async () => {
+  const { plan } = await evacuate({ migration: { connections: 4, maxDowntimeMs: 500 }, ofHost: { maxDowntimeMs: 900 } });
+  expect(plan).toMatchObject({ connections: 4, maxDowntimeMs: 900 });
+});
