@@ -18,3 +18,18 @@ export async function withLab<T>(
     await labDown({ name, log });
   }
 }
+
+export async function withTopology<T>(
+  options: BenchOptions,
+  topology: object,
+  work: (lab: Lab) => Promise<T>,
+): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), "trunkline-bench-"));
+  const file = join(folder, "topology.yaml");
+  writeFileSync(file, JSON.stringify(topology));
+  try {
+    return await withLab(options, work, file);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

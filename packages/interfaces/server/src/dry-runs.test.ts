@@ -63,6 +63,7 @@ const cases: { readonly [Id in ActionId]: Case<Id> } = {
     refusal: "host.failed",
     input: { params: { name: h9 }, body: { address: "10.20.0.4" } },
   },
+  "hosts.migration-settings": { input: { params: { name: h9 }, body: { concurrent: 3 } } },
   "hosts.set-names": { input: { params: { name: h9 }, body: { storage: [{ common: "/srv/old", own: "san" }] } } },
   "power-controls.add": {
     refusal: "usage.invalid",

@@ -18,7 +18,7 @@ import type { InTurn } from "./in-turn.ts";
 import { MoveWatch } from "./measured-move.ts";
 import type { MeasuredMove } from "./measured-move.ts";
 import { pageOf } from "./page.ts";
-import { byCommand, byTrunkline, byVirsh } from "./movers.ts";
+import { byTrunkline, byVirsh } from "./movers.ts";
 import type { Mover } from "./movers.ts";
 
 export const description =
@@ -47,8 +47,7 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
         throw error;
       });
       const session = await watch.close();
-      const commands = await commandMoves(lab, watch, join(stateFolder, "command"), options);
-      return resultOf(measured, session, commands);
+      return resultOf(measured, session);
     } finally {
       await Promise.all([ours.close(), world.close()]);
     }
@@ -70,37 +69,9 @@ async function measure(
   });
 }
 
-export interface CommandMove {
-  readonly wallMs: number;
-  readonly moveMs: number;
-}
-
-/**
- * Migrates the VM there and back with the complete command, including checks and verification. For information only.
- */
-async function commandMoves(
-  lab: Lab,
-  watch: MoveWatch,
-  stateFolder: string,
-  { quick, log, signal }: BenchOptions,
-): Promise<readonly CommandMove[]> {
-  const moves: CommandMove[] = [];
-  for (let number = 0; number < (quick ? 0 : 2); number += 1) {
-    const move = await byCommand(
-      ["--lab", lab.name, "--state", stateFolder],
-      { vm, ...(await watch.sourceAndTarget()) },
-      signal,
-    );
-    log(`the command: ${Math.round(move.wallMs)} ms, of which the move ${move.moveMs} ms`);
-    moves.push(move);
-  }
-  return moves;
-}
-
 function resultOf(
   { pairs, others }: InTurn<MeasuredMove>,
   session: { readonly sessionSurvived: boolean; readonly bytesLost: number },
-  commands: readonly CommandMove[],
 ): BenchResult {
   const all = [...others, ...pairs.flatMap(({ a, b }) => [a, b])];
   const totalRatio = ratios(pairs, (move) => move.totalMs);
@@ -114,7 +85,7 @@ function resultOf(
     finishToConfirmMs: spreadOf(shares.map((share) => share.finishToConfirmMs)),
     journalAppendMs: spreadOf(shares.flatMap((share) => share.appendsMs)),
   };
-  const figures = { moves: all.length, totalRatio, silenceRatio, ownShare, session, commands, pairs };
+  const figures = { moves: all.length, totalRatio, silenceRatio, ownShare, session, pairs };
   return {
     figures,
     bars: [

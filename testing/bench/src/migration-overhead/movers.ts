@@ -1,6 +1,5 @@
 /**
- * The two migration methods: `virsh migrate --live --p2p`, and Trunkline's controller with its journal on disk, like in
- * the `trunkline migrate` command.
+ * The two migration methods: `virsh migrate --live --p2p`, and Trunkline's controller with its journal on disk.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -129,20 +128,6 @@ async function reportOf(service: Service, events: EventLog, spec: MoveSpec): Pro
   } finally {
     stop();
   }
-}
-
-/** @param cluster options that select the state folder, and the hosts if no controller runs. */
-export async function byCommand(
-  cluster: readonly string[],
-  task: MoveTask,
-  signal: AbortSignal,
-): Promise<{ readonly wallMs: number; readonly moveMs: number; readonly phases: Moved["phases"] }> {
-  const program = new URL("../../../../trunkline", import.meta.url).pathname;
-  const where = [...cluster, "--json"];
-  const { stdout, wallMs } = await runCommand([program, "migrate", task.vm, "--to", task.target, ...where], signal);
-  const report = JSON.parse(stdout) as Pick<MoveReport, "outcome" | "measured">;
-  if (report.outcome !== "completed" || report.measured === null) throw notCompleted(report.outcome, task);
-  return { wallMs, moveMs: report.measured.moveMs, phases: report.measured.phases };
 }
 
 async function timeToConnect(inventory: Inventory, task: MoveTask, signal: AbortSignal): Promise<number> {

@@ -7,11 +7,10 @@ export interface PageFigures {
   readonly totalRatio: Spread;
   readonly silenceRatio: Spread;
   readonly ownShare: Readonly<Record<"performToFinishMs" | "finishToConfirmMs" | "journalAppendMs", Spread>>;
-  readonly commands: readonly { readonly wallMs: number; readonly moveMs: number }[];
   readonly pairs: readonly Pair<MeasuredMove>[];
 }
 
-export function pageOf({ totalRatio, silenceRatio, ownShare, commands, pairs }: PageFigures): string {
+export function pageOf({ totalRatio, silenceRatio, ownShare, pairs }: PageFigures): string {
   const a = pairs.map((pair) => pair.a);
   const b = pairs.map((pair) => pair.b);
   const parts = rows.map(([title, figure]) => [title, median(a, figure), median(b, figure)]);
@@ -31,8 +30,6 @@ export function pageOf({ totalRatio, silenceRatio, ownShare, commands, pairs }: 
       spreadRow("one record of the journal, flushed", ownShare.journalAppendMs),
     ]),
   ];
-  for (const { wallMs, moveMs } of commands)
-    lines.push("", `the whole command, for information: ${Math.round(wallMs)} ms, of which the move ${moveMs} ms`);
   return lines.join("\n");
 }
 

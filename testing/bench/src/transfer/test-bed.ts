@@ -29,14 +29,7 @@ export async function withHosts<T>(
   guests: { readonly count: number; readonly memoryMiB: number },
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "trunkline-transfer-"));
-  const file = join(folder, "topology.yaml");
-  writeFileSync(file, JSON.stringify(topologyOf(guests.count, guests.memoryMiB, releaseOf(options))));
-  try {
-    return await withLab(options, work, file);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  return await withTopology(options, topologyOf(guests.count, guests.memoryMiB, releaseOf(options)), work);
 }
 
 export interface Timed {

@@ -3,7 +3,7 @@ export const hosts = ["kvm1", "kvm2"] as const;
 /** The port of each host in the migration network. */
 export const migrationPort = "eno2";
 
-export function topologyOf(vmCount: number, memoryMiB: number, release: string): object {
+export function topologyOf(vmCount: number, memoryMiB: number, release: string | undefined) {
   const cable = (device: string, port: string, access: string): object => ({
     a: { device, port, access },
     b: { device: "sw", port: `${device}-${port}`, access },

@@ -3,10 +3,9 @@ import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@tru
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures, Journal } from "@trunkline/ports";
-import { refusalOf } from "../../disks/disk-move-report.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
-import { reportOf } from "../report.ts";
+import { refusalOf, reportOf } from "../report.ts";
 import { startMeter } from "../verify/link-meter.ts";
 import { startVerification } from "../verify/verification.ts";
 import type { Verification } from "../verify/verification.ts";
