@@ -40,14 +40,17 @@ describe.runIf(process.getuid?.() === 0)("a VLAN that is removed during an evacu
   });
 
   test("stops the next VM, which leaves after the repair", async () => {
-    on("adm", "trunkline host add kvm1 kvm2; trunkline host set kvm1 --concurrent 1; trunkline serve --port 0 --detach");
+    on(
+      "adm",
+      "trunkline host add kvm1 kvm2; trunkline host set kvm1 --concurrent 1; trunkline serve --port 0 --detach",
+    );
     on("adm", "trunkline host maintenance enter kvm1 >/root/out 2>&1 &");
     const arrived = (): string => on("kvm2", "virsh list --all --name");
     await expect.poll(arrived, { timeout: 120_000 }).not.toBe("");
     const first = arrived();
     const [next, port] = first === "app1" ? ["app2", "kvm2-db"] : ["app1", "kvm2-vm"];
     on("sw", `ebtables -A FORWARD -o ${port} -j DROP; ebtables -A FORWARD -i ${port} -j DROP`);
-    const moves = (): string => on("adm", `trunkline move list --vm ${next} --json`);
+    const moves = (): string => on("adm", "trunkline migration list --json");
     await expect.poll(moves, { timeout: 180_000, interval: 3_000 }).toMatch(/blocks? the migration: [^"]*vlan/);
     expect([on("kvm1", "virsh list --state-running --name"), arrived()]).toEqual([next, first]);
     on("sw", "ebtables -F");

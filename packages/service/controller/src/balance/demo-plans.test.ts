@@ -69,7 +69,6 @@ test("a quick plan comes within 3 s, and its guests are measured in the backgrou
       await clock.sleep(complete.length === 0 ? 30_000 : 60_000, never);
       const beganMs = clock.nowMs();
       const plan = await service.balance.plan({ threshold: 3, maxMoves: 100, isQuick: true }, never);
-      console.log(clock.nowMs() - beganMs, plan.moves.length, plan.isIncomplete);
       expect(clock.nowMs() - beganMs).toBeLessThan(3_000);
       expect(plan.moves).not.toEqual([]);
       complete.push(plan.isIncomplete !== true);

@@ -21,7 +21,12 @@ interface Given {
 
 async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, migration, ofHost }: Given) {
   const clock = new VirtualClock();
-  const hosts = names.map((name) => ({ name, memoryMiB: 16_384, cpuThreads }));
+  const hosts = names.map((name, at) => ({
+    name,
+    memoryMiB: 16_384,
+    cpuThreads,
+    migration: { address: `10.20.0.${at + 1}`, rateBps: linkBps },
+  }));
   const guest = { host: "h1", memoryMiB: 256, vcpus: 1, cpuDemand, dirtyRateBps: 1e6 };
   const vms = Array.from({ length: 9 }, (_, at) => ({ name: `vm${at}`, ...guest }));
   const { world } = new SimulatedCluster({ hosts, vms, ...oneSwitch(names, linkBps), seed: 1, clock }).connect("one");
@@ -62,6 +67,9 @@ test.each<[Given, number]>([
 });
 
 test("an evacuation uses the settings of its hosts, and otherwise those of the cluster", async () => {
-  const { plan } = await evacuate({ migration: { connections: 4, maxDowntimeMs: 500 }, ofHost: { maxDowntimeMs: 900 } });
+  const { plan } = await evacuate({
+    migration: { connections: 4, maxDowntimeMs: 500 },
+    ofHost: { maxDowntimeMs: 900 },
+  });
   expect(plan).toMatchObject({ connections: 4, maxDowntimeMs: 900 });
 });

@@ -32,6 +32,8 @@ const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */
   dirtyRateTimes: 3,
   historyRows: 100,
+  /** Copies below this rate have met a slow link, whatever the capacities say. Faster ones may have waited for processors. */
+  narrowBps: 0.8e9,
   /** From this predicted duration on, the measurements of the dirty rate add less than a fifth. */
   knownCopyMs: 45_000,
   /** Time after a migration in which the last reading of its VM may still cover its arrival. */
@@ -108,7 +110,12 @@ export async function planTransfer(
     checksWithinRounds: facts.sourceHost.known && facts.sourceHost.value.hypervisorVersion.major >= 10,
     ...copiedDisksOf(disks, rateBps),
   };
-  world.knowledge.pathRates.set(`${request.source} ${request.target}`, declared);
+  const reachedBps = knownRateBps({ ...known, rateBps: declared });
+  const isNarrow = reachedBps !== undefined && reachedBps < limits.narrowBps;
+  world.knowledge.pathRates.set(
+    `${request.source} ${request.target}`,
+    isNarrow ? reachedBps : (declared ?? reachedBps),
+  );
   const hasRelayFailed = ofVm[0]?.request.plan?.transport === "relay" && ofVm[0].report?.outcome === "failed";
   const question = {
     options: request,
@@ -134,7 +141,7 @@ export async function planTransfer(
   const { mode = "precopy" } = request;
   const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
-  const linkBps = transport.compression !== undefined ? knownRateBps({ ...known, rateBps: declared }) : undefined;
+  const linkBps = transport.compression && reachedBps;
   const rest = defined({
     ...(disks.length === 0 ? {} : copied),
     rateBps,
