@@ -1,4 +1,7 @@
 /** Creates a temporary lab for a benchmark. `--lab NAME` uses an existing lab and keeps it. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { BenchOptions } from "./bench-result.ts";

@@ -6,7 +6,6 @@
  */
 import { join } from "node:path";
 import { realWorld } from "@trunkline/adapters";
-import type { Lab } from "@trunkline/lab";
 import type { Inventory } from "@trunkline/model";
 import { withLab } from "../bench-lab.ts";
 import { atMost } from "../bench-result.ts";

@@ -1,6 +1,5 @@
 /** A lab with a link of a chosen rate and a running controller, and the commands that migrate in it. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -8,7 +7,7 @@ import { realWorld } from "@trunkline/adapters";
 import type { Lab } from "@trunkline/lab";
 import { TrunklineError, assert } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
-import { withLab } from "../bench-lab.ts";
+import { withTopology } from "../bench-lab.ts";
 import type { BenchOptions } from "../bench-result.ts";
 import { runCommand } from "../command.ts";
 import type { CommandResult } from "../command.ts";
