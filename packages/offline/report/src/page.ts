@@ -13,7 +13,7 @@ import { tromboneSection } from "./trombone-section.ts";
 import { verdictOf } from "./verdict.ts";
 
 /** The start of every report. The command replaces an existing file without --force only if it starts like this. */
-export const pageStart = markup`<!doctype html>\n<!-- trunkline network report -->\n`;
+export const pageStart = markup`<!doctype html>\n<!-- trunkline fabric report -->\n`;
 
 export function reportPage(report: FabricReport, createdAt: Date): string {
   const created = `${createdAt.toISOString().slice(0, 16).replace("T", " ")} UTC`;

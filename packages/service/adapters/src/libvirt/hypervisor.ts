@@ -134,6 +134,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   readonly #surveyor: Surveyor;
   readonly #facts: Surveyor;
   readonly #consoleHost: ConsoleHost;
+  /** Every check of a VM asks for this long document, which rarely changes. */
+  #capabilities: { readonly xml: string; readonly parsed: ReturnType<typeof parseCapabilities> } | undefined;
 
   constructor(host: InventoryHost, connections?: SshConnections, layouts = vmLayouts()) {
     this.host = host.name;
@@ -277,7 +279,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async offers(arch: string, signal: AbortSignal): Promise<EmulatorOffer> {
     const { xml } = await this.#ask("list its emulators", "connectGetCapabilities", undefined, signal);
-    const capabilities = parseCapabilities(xml);
+    if (this.#capabilities?.xml !== xml) this.#capabilities = { xml, parsed: parseCapabilities(xml) };
+    const capabilities = this.#capabilities.parsed;
     const guests = capabilities.guests.filter((guest) => guest.arch === arch);
     return {
       ...(guests.length === 0 ? {} : { hostCpu: hostCpuOf(capabilities) }),

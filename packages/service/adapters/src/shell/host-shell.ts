@@ -24,9 +24,16 @@ export interface ShellOptions {
   readonly onlyReads?: boolean;
 }
 
-export const forReading = (shell: HostShell): HostShell => ({
-  run: async (command, options) => await shell.run(command, { ...options, onlyReads: true }),
-});
+const readers = new WeakMap<HostShell, HostShell>();
+
+/** Always returns the same object for a shell, because the tools that need sudo are remembered for it. */
+export function forReading(shell: HostShell): HostShell {
+  const reader: HostShell = readers.get(shell) ?? {
+    run: async (command, options) => await shell.run(command, { ...options, onlyReads: true }),
+  };
+  readers.set(shell, reader);
+  return reader;
+}
 
 export interface ShellResult {
   readonly status: number;

@@ -28,6 +28,7 @@ import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host/host-needs.ts";
 import { hostSettings } from "./host/host-settings.ts";
+import { readingOnce } from "./host/read-once.ts";
 import { inspectDisks } from "./disks/local-disks.ts";
 import type { LateFacts } from "./network/inspect-nics.ts";
 import { overNetwork, testMigrationPath } from "./network/migration-path.ts";
@@ -62,6 +63,8 @@ export interface MoveQuestion {
   readonly placements: Placements;
   readonly vlanProofs: VlanProofCache;
   readonly planView?: PlanView;
+  /** The evacuation or batch of the migration. */
+  readonly task?: string | undefined;
   readonly mayListenLate?: boolean;
   readonly memoryOvercommit?: number | undefined;
   /** Stored data of the VM, set if its host does not answer. */
@@ -85,7 +88,8 @@ export async function gatherFacts(
   const { kept } = spec;
   const silence = `${sourceName} does not answer`;
   const answering = [kept === undefined ? sourceName : undefined, spec.target] as const;
-  const sourceFiles = kept === undefined ? world.files(sourceName) : undefined;
+  const once = readingOnce(world, spec.planView?.settings ?? spec.task);
+  const sourceFiles = kept === undefined ? once.files(sourceName) : undefined;
   const seen = kept === undefined ? spec.planView?.described.get(spec.vm.id) : undefined;
   const switches = spec.planView?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
   const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
@@ -119,7 +123,7 @@ export async function gatherFacts(
   const frozen =
     vm.hasAgent === true && spec.vm.power === "running" ? source?.isGuestFrozen?.(vm.id, signal) : undefined;
   const isGuestFrozen = frozen && tryRead(frozen);
-  const targetFiles = world.files(spec.target);
+  const targetFiles = once.files(spec.target);
   const [
     sourceState,
     targetState,
@@ -151,10 +155,10 @@ export async function gatherFacts(
     kept?.disks ??
       Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal, renames))),
     hostNeedsFound(world, answering, vm, signal),
-    kept === undefined ? pathOf(world, spec, signal) : noMigrationNetwork(silence),
+    kept === undefined ? pathOf(once, spec, signal) : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
-    hostSettings(spec.planView?.settings ?? world, answering, vm, spec.stream, signal, renames),
+    hostSettings(once, answering, vm, spec.stream, signal, renames),
     parts === undefined || vm.snapshotCount === 0
       ? undefined
       : inspectSnapshots(parts, [sourceFiles, targetFiles], signal, renames),

@@ -42,6 +42,9 @@ export interface Learned {
     | undefined;
 }
 
+/** By host and setting. */
+export type SettingsReadings = Map<string, { readonly atMs: number; readonly answer: Promise<Known<unknown>> }>;
+
 export interface PacketTest {
   readonly proof: VlanProof;
   readonly atMs: number;
@@ -59,6 +62,8 @@ export class Knowledge {
   readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
   /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */
   readonly blocks = new RecentMap<EarlierChecks>();
+  /** The settings of hosts that the migrations of an evacuation or a batch have read, by its task. */
+  readonly settingsOfTasks = new RecentMap<SettingsReadings>();
   /** The rate between two hosts at the last check of a migration, by source and target. */
   readonly pathRates = new RecentMap<number | undefined>();
   /** The last regular test of each host. */

@@ -182,6 +182,7 @@ async function factsFor(
     target,
     stream,
     mayListenLate,
+    task: request?.asked.parent,
     alongside,
     vlanProofs,
     planView,

@@ -1,42 +1,15 @@
 import { known, unknown } from "@trunkline/migration";
 import type { HostSettings, ImageMount, StreamFacts } from "@trunkline/migration";
-import { remembered, renamedVm } from "@trunkline/model";
+import { renamedVm } from "@trunkline/model";
 import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { OperatingSystem, World } from "@trunkline/ports";
-import type { Work } from "../../concurrency/shared-work.ts";
+import type { World } from "@trunkline/ports";
 import { filesOf } from "../disks/local-disks.ts";
 import { readSelinuxDenials } from "./selinux.ts";
 
-export type SettingsWorld = Pick<World, "files" | "system" | "processes">;
+type SettingsWorld = Pick<World, "files" | "system" | "processes">;
 /** The source is undefined if it does not answer. */
 type Ends = readonly [source: HostName | undefined, target: HostName];
-
-/** Lets all VMs of a plan share one reading of each host's settings. */
-export function readingSettingsOnce(world: SettingsWorld): SettingsWorld {
-  const systems = new Map<HostName, OperatingSystem | undefined>();
-  const systemOf = (host: HostName): OperatingSystem | undefined => {
-    const system = world.system(host);
-    return (
-      system && {
-        ...system,
-        bootId: once(async (signal) => await system.bootId(signal)),
-        qemuConfig: once(async (signal) => await system.qemuConfig(signal)),
-        disabledSelinuxBooleans: once(async (signal) => await system.disabledSelinuxBooleans(signal)),
-      }
-    );
-  };
-  return {
-    files: (host) => world.files(host),
-    processes: (host) => world.processes(host),
-    system: (host) => remembered(systems, host, () => systemOf(host)),
-  };
-}
-
-function once<Answer>(read: Work<Answer>): Work<Answer> {
-  let answer: Promise<Answer> | undefined;
-  return async (signal) => await (answer ??= read(signal));
-}
 
 export async function hostSettings(
   world: SettingsWorld,

@@ -6,7 +6,7 @@ import type { Fabric } from "@trunkline/fabric";
 import type { Known, MigrationNetworkFacts } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostFacts, HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
-import type { InformedWorld } from "../../knowledge/knowledge.ts";
+import type { InformedWorld, SettingsReadings } from "../../knowledge/knowledge.ts";
 import { readEvpnTables } from "../../network/evpn-tables.ts";
 import type { EvpnReading } from "../../network/evpn-tables.ts";
 import { fabricNow, placementsOf } from "../../network/fabric-now.ts";
@@ -17,8 +17,6 @@ import { readLinuxHosts } from "../../network/read-hosts.ts";
 import type { HostReadings } from "../../network/read-hosts.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import type { HostImages } from "../disks/host-images.ts";
-import { readingSettingsOnce } from "../host/host-settings.ts";
-import type { SettingsWorld } from "../host/host-settings.ts";
 import type { VmParts } from "../vm-parts.ts";
 import { fewPerHost } from "../../concurrency/few-per-host.ts";
 
@@ -34,7 +32,7 @@ export interface PlanView {
   readonly hosts?: Map<HostName, Promise<Known<HostFacts>>>;
   /** By source and target. */
   readonly paths?: Map<string, Promise<MigrationNetworkFacts>>;
-  readonly settings?: SettingsWorld;
+  readonly settings?: SettingsReadings;
   readonly evpn: () => Promise<EvpnReading>;
 }
 
@@ -101,7 +99,7 @@ export class PlanNetwork {
       images: this.#view?.images ?? new Map(),
       hosts: this.#view?.hosts ?? new Map(),
       paths: this.#view?.paths ?? new Map(),
-      settings: this.#view?.settings ?? readingSettingsOnce(this.#world),
+      settings: this.#view?.settings ?? new Map(),
       evpn,
     };
     return this.#view;
