@@ -112,13 +112,14 @@ async function exchangeFrames(
 }
 
 function linksOf({ name: device, shared: { network } }: Host): readonly HostLink[] {
-  return (network.devices.get(device)?.bridges ?? []).flatMap(({ mtu, ports }) =>
-    ports.map(({ name }): HostLink => {
+  return (network.devices.get(device)?.bridges ?? []).flatMap(({ name: bridge, mtu, ports }) => [
+    { name: bridge, mtu, isUp: true, isVlanAware: false, kind: "openvswitch" },
+    ...ports.map(({ name }): HostLink => {
       const cables = network.links.filter(({ a, b }) =>
         [a, b].some((end) => end.device === device && end.port === name),
       );
       const isUp = cables.length === 0 || cables.some((cable) => cable.isUp);
       return { name, mtu, isUp, isVlanAware: false, kind: name.startsWith("vnet") ? "tun" : undefined };
     }),
-  );
+  ]);
 }
