@@ -51,7 +51,9 @@ async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, mig
     await service.stop(AbortSignal.abort());
     return { planned: waves[0]?.length, most, plan: moves[0]?.request.plan };
   };
-  return await clock.run(play()).finally(async () => await store.close());
+  const seen = await clock.run(play());
+  await store.close();
+  return seen;
 }
 
 test.each<[Given, number]>([

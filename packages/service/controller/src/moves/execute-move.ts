@@ -31,6 +31,8 @@ import type { RateLimiter } from "./copy/rate-limiter.ts";
 const trialWaitMs = 15_000;
 /** Time in which a batch can cancel the moves that a failure rules out. */
 const afterFailureMs = 2_000;
+/** Longest wait between the checks and the start. A VLAN or a disk can be lost within seconds. */
+const checksFreshMs = 3_000;
 
 export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly world: InformedWorld;
@@ -163,8 +165,11 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     const report = reportOf({ ...bare(request), outcome: "refused", runsOn: null, failure });
     return await endBeforeTransfer(journal, { kind: "refused", failure }, report);
   }
+  const checkedMs = world.clock.nowMs();
   if ((await options.earlierSucceeded) === false)
     return { postponedMs: afterFailureMs, why: "the migration before it had a problem, so it is checked again" };
+  if (world.clock.nowMs() - checkedMs > checksFreshMs)
+    return { postponedMs: 0, why: "it has waited for the migration before it, so it is checked again" };
   const { checks, predicted, network, blockedForMs } = judged;
   if (blockedForMs !== undefined && options.waits && isBlocked(checks)) {
     const why = checks.find(({ severity }) => severity === "block")?.message ?? "";
