@@ -10,7 +10,7 @@ const EXEMPT = /^(?!packages\/|libraries\/|testing\/(?:simulator|scenarios)\/)|^
 
 /** Code that builds scripts for hosts, which it quotes with `shellWord`, or commands for switches without a shell. */
 const SCRIPTS =
-  /^packages\/service\/adapters\/src\/(?:evpn-switch|frr|host|software)\/|\/(?:remote-shell|command-prefix|shell-words|linux-switch-reader)\.ts$/;
+  /^packages\/service\/adapters\/src\/(?:evpn-switch|frr|host|software)\/|\/(?:remote-shell|parallel-shell|command-prefix|shell-words|linux-switch-reader)\.ts$/;
 
 /** Programs whose names are also ordinary words count only with a subcommand or an option. */
 const PROGRAM = [
