@@ -69,10 +69,10 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
   let [source, target] = ["kvm1", "kvm2"];
 
   function configure(given: GuestConfiguration): void {
-      on("sw", switchScript(given, target));
-      for (const [role, host] of Object.entries({ source, target, peer: "kvm3" })) on(host, hostScript(given, role));
-      inside(guest, guestScript(given, peer));
-      inside(peer, guestScript(given, guest));
+    on("sw", switchScript(given, target));
+    for (const [role, host] of Object.entries({ source, target, peer: "kvm3" })) on(host, hostScript(given, role));
+    inside(guest, guestScript(given, peer));
+    inside(peer, guestScript(given, guest));
   }
 
   beforeAll(async () => {

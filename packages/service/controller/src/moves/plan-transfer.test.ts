@@ -14,7 +14,12 @@ const never = new AbortController().signal;
 const names = ["h1", "h2"];
 
 /** @returns the seconds from the request to the start, for a move to h2 and one back. 1 GiB takes about 9 s. */
-async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1, options: Partial<MoveOptions> = { allowPostCopy: true }): Promise<readonly number[]> {
+async function waitsOf(
+  memoryMiB: number,
+  cpuRatio: number,
+  writtenMiBps = 0.1,
+  options: Partial<MoveOptions> = { allowPostCopy: true },
+): Promise<readonly number[]> {
   const clock = new VirtualClock();
   const writes = { dirtyRateBps: writtenMiBps * 8 * 2 ** 20, workingSetMiB: writtenMiBps * 10 };
   const vms = [{ name: "web", host: "h1", memoryMiB, ...writes, vcpus: 1, cpuDemand: cpuRatio }];
