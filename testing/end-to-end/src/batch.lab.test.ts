@@ -106,7 +106,8 @@ describe.skipIf(!isRoot)("batches on real hosts", () => {
   });
 
   test("stop after the first failure, and give the reason for the remaining VMs", async () => {
-    const slow = ["--rate", "9M", "--deadline", "2"];
+    // The guest writes faster than this rate. On fast processors, throttling hardly slows it, and `auto` would refuse.
+    const slow = ["--mode", "precopy", "--rate", "9M", "--deadline", "2"];
     const ended = await command("run", "vm3=h3", "vm1=h1", "--after", "vm1:vm3", ...slow);
     expect(ended.exitCode).toBe(1);
     const batch = batchOf(ended);
@@ -136,7 +137,7 @@ describe.skipIf(!isRoot)("batches on real hosts", () => {
       expect(linesOf(after)).toEqual(["vm3 h1>h3 moved", "vm1 h2>h1 moved"]);
       await expectEachOnce(["h1", "h3", "h3"]);
 
-      const body = { moves: [{ vm: "vm3", target: hostName("h2") }], maxRateBps: 9_000_000 };
+      const body = { moves: [{ vm: "vm3", target: hostName("h2") }], maxRateBps: 9_000_000, mode: "precopy" as const };
       const second = await service.client.call("batches.create", { body }, service.asked());
       await service.saw((event) => event.kind === "move" && event.target === "h2" && event.phase === "copying");
       const cancelled = await command("cancel", "id" in second ? second.id : "");
