@@ -27,7 +27,7 @@ export function searchPages(pages: ReadonlyMap<string, string>, query: string): 
       const sections = sectionsOf(page).map(({ heading, lines }) => {
         const hasWords = (text: string): boolean => patterns.every((pattern) => pattern.test(text));
         const found = lines.filter(hasWords);
-        // A line that begins with the word usually defines it, as in a glossary, so it counts twice.
+        // Lines that begin with the search word count twice, because they are usually definitions.
         const definitions = found.filter((line) => line.search(first) === 0);
         const score = found.length + definitions.length + (hasWords(heading) ? limits.headingWeight : 0);
         return { topic, heading, score, line: definitions[0] ?? found[0] ?? lines[0] ?? "" };

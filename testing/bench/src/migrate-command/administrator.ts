@@ -53,7 +53,7 @@ export class Administrator {
     }
   }
 
-  /** Replaces the VMs with small ones that have no operating system. */
+  /** Replaces the current VMs with VMs of 64 MiB without an operating system. */
   async useSmallVms(count: number): Promise<void> {
     const before = this.#vms;
     this.#vms = Array.from({ length: count }, (_, at) => `small${at + 1}`);

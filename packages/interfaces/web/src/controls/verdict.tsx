@@ -37,7 +37,7 @@ const pages: Readonly<Record<ClusterVerdict["subject"], string>> = {
 
 export interface VerdictListProps {
   readonly verdicts: readonly ClusterVerdict[];
-  /** Each subject links to its page, and only a problem shows its reason. Those of the network have their own list. */
+  /** Each subject links to its page, and only a problem shows its reason. Network problems have a separate list. */
   readonly hasLinks?: boolean;
 }
 

@@ -110,7 +110,7 @@ export class StandbyController {
     return this.#options.intents.standbys.get(host)?.phase ?? "awake";
   }
 
-  /** If libvirt answers on a host in standby, somebody else woke the host. */
+  /** If libvirt answers on a host in standby, the host was woken outside Trunkline. */
   heard(host: HostName): void {
     const phase = this.phaseOf(host);
     if (phase === "asleep" || phase === "lost") this.#drive(host);

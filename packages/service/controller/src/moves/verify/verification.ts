@@ -135,7 +135,7 @@ export async function startVerification(
   };
 }
 
-/** A trial needs a result even if the VM answers nobody. Traffic that arrives may come from its own host, so it proves little. */
+/** A trial needs a result even if the VM answers no ping. Received traffic is weak evidence, because its host may send it. */
 async function withTrial(
   world: InformedWorld,
   { request, facts }: Pick<JudgedMove, "request" | "facts">,
