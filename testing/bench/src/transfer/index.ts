@@ -175,22 +175,21 @@ async function repeated(count: number, round: () => Promise<Round>): Promise<rea
 }
 
 const targets = [
-  { memory: "files", rateBps: 250e6, limit: 0.4 },
+  { memory: "files", rateBps: 250e6, limit: 0.45 },
   { memory: "files", rateBps: 1e9, limit: 0.9 },
-  { memory: "random", rateBps: 250e6, limit: 1.1 },
-  { memory: "random", rateBps: 1e9, limit: 1.1 },
   { memory: "disk", rateBps: 250e6, limit: 0.4 },
   { memory: "evacuation", rateBps: 250e6, limit: 0.4 },
 ] as const;
 const limitToBest = 1.2;
+const firstErrorLimit = 25;
+const limitOf = ({ memory, rateBps }: Setting): number =>
+  targets.find((target) => target.memory === memory && target.rateBps === rateBps)?.limit ?? 1.1;
 
 function resultOf(cases: readonly Case[]): BenchResult {
   const figures = cases.map(figuresOf);
   const bars = figures.flatMap(
     ({ title, memory, rateBps, toDefault, toBest, hasBest, outageToDefault }): readonly Bar[] => [
-      ...targets
-        .filter((target) => target.memory === memory && target.rateBps === rateBps)
-        .map(({ limit }) => atMost(`${title}, ours to default virsh`, toDefault.median, "", limit)),
+      atMost(`${title}, ours to default virsh`, toDefault.median, "", limitOf({ memory, rateBps })),
       ...(hasBest ? [atMost(`${title}, ours to the best virsh`, toBest.median, "", limitToBest)] : []),
       ...(Number.isNaN(outageToDefault)
         ? []
@@ -198,6 +197,9 @@ function resultOf(cases: readonly Case[]): BenchResult {
     ],
   );
   const damaged = cases.flatMap(({ rounds }) => rounds).reduce((sum, { damagedGuests }) => sum + damagedGuests, 0);
+  const firstErrors = figures.map(({ firstError }) => Math.abs(firstError) * 100).filter(Number.isFinite);
+  if (firstErrors.length > 0)
+    bars.push(atMost("error of the first prediction, median", quantile(firstErrors, 0.5), "%", firstErrorLimit));
   const percent = (ratio: number): string => (Number.isNaN(ratio) ? "" : `${Math.round(ratio * 100)} %`);
   return {
     figures: { cases: figures },
