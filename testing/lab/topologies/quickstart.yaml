@@ -28,13 +28,14 @@ san: { name: san, address: 10.77.30.100 }
 clients:
   - { name: client, address: 10.77.10.9 }
 
+# Open vSwitch in user space reaches this speed even on slow processors, so that predictions hold.
 links:
   - a: { device: h1, port: up0, trunk: [management, tenant, migration, storage] }
     b: { device: sw1, port: p-h1, trunk: [management, tenant, migration, storage] }
-    capacityBps: 10000000000
+    capacityBps: 200000000
   - a: { device: h2, port: up0, trunk: [management, tenant, migration, storage] }
     b: { device: sw1, port: p-h2, trunk: [management, tenant, migration, storage] }
-    capacityBps: 10000000000
+    capacityBps: 200000000
   - a: { device: san, port: eth0 }
     b: { device: sw1, port: p-san, access: storage }
   - a: { device: client, port: eth0 }
