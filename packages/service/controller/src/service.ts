@@ -498,6 +498,7 @@ export class Service implements ControlPlane {
       moves: this.moves,
       queue,
       maxMoves: options.maxMoves,
+      concurrent: policy.concurrent,
     });
     this.diskMoves = new DiskMoveRequests({ world, store, cluster, moveEvents, taskLog, outlivesProcess, diskQueue });
     this.moveEvents = moveEvents;

@@ -161,6 +161,12 @@ describe("a relay", () => {
     expect(older({ ...changes, options: { transport: "relay" } }).kind).toBe("relay");
   });
 
+  it("is not chosen after a fast copy that stayed below the capacity of its link", () => {
+    const pace = paceOf([moved(4096, 22), moved(4096, 22)]);
+    const kinds = [undefined, 10e9, 1.6e9].map((rateBps) => older({ input: { rateBps, pace } }).kind);
+    expect(kinds).toEqual(["plain", "plain", "relay"]);
+  });
+
   it("gives QEMU one ordinary connection, and only the downtime that its buffers leave", () => {
     const { plan } = chooseTransfer({ mode: "auto", transport: older() }, "vm", guest);
     expect([plan.transport, plan.connections, plan.maxDowntimeMs]).toEqual([

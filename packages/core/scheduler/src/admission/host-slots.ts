@@ -48,7 +48,10 @@ export function hostsWithSlots(snapshot: Snapshot, moves: readonly SlotUser[], f
   });
 }
 
-/** The load of a migrating VM includes the migration, so it counts only up to that of a quiet guest. */
+/**
+ * The load of a migrating VM includes the migration, so it counts only up to that of a quiet guest. A VM that has just
+ * arrived counts from its second reading on.
+ */
 function idleThreads({ hosts, vms }: Snapshot, moving: ReadonlySet<VmId>): ReadonlyMap<HostName, number> {
   const idle = new Map(hosts.map(({ name, figures }) => [name, figures?.cpuThreads ?? 0]));
   for (const { id, host, vcpus, cpuUsedRatio } of vms) {

@@ -40,6 +40,14 @@ describe("the text of a report", () => {
     expect(terminalText(reportText(done, true))).toMatch(/Rounds +3[^]*h1 has no copy/);
   });
 
+  it.each([
+    [12_000, /Compression +saved about 12/],
+    [-1_500, /Compression +cost about 1.5 s/],
+  ])("states a gain of %i ms by compression", (savedByCompressionMs, line) => {
+    const measured = { moveMs: 9_000, phases: {}, savedByCompressionMs };
+    expect(terminalText(reportText({ ...report, measured }))).toMatch(line);
+  });
+
   it("states that the VM runs on neither host", () => {
     const failure = { code: "move.failed", message: "neither host has a running copy: the QEMU process is gone" };
     const text = terminalText(reportText({ ...report, outcome: "failed", runsOn: null, failure }));

@@ -146,7 +146,7 @@ export async function gatherFacts(
   ] = await Promise.all([
     source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
     observeOn(target, vm.id, signal),
-    source === undefined ? unknown(silence) : hostFactsOf(source, spec.planView, signal),
+    source === undefined ? unknown(silence) : once.earlierFacts(sourceName, signal),
     hostFactsOf(target, spec.planView, signal),
     tryRead(target.offers(vm.arch, signal)),
     compareCpu(world, [source, target], vm, signal, spec.planView),

@@ -1,5 +1,5 @@
 /** How many migrations an evacuation runs at once, and with which settings. The real service runs in virtual time. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { hostName, withMigrationSettings } from "@trunkline/model";
 import type { HostMigrationSettings } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
@@ -10,6 +10,7 @@ import { Service } from "../index.ts";
 const never = new AbortController().signal;
 const names = ["h1", "h2"];
 const h1 = hostName("h1");
+const options = { driver: "client", mode: "auto", handover: false, priority: 0 } as const;
 
 interface Given {
   readonly linkBps?: number;
@@ -17,9 +18,11 @@ interface Given {
   readonly cpuDemand?: number;
   readonly migration?: HostMigrationSettings;
   readonly ofHost?: HostMigrationSettings;
+  /** Delays the end of each migration. */
+  readonly reportMs?: number;
 }
 
-async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, migration, ofHost }: Given) {
+async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, migration, ofHost, reportMs = 0 }: Given) {
   const clock = new VirtualClock();
   const hosts = names.map((name, at) => ({
     name,
@@ -31,6 +34,11 @@ async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, mig
   const vms = Array.from({ length: 9 }, (_, at) => ({ name: `vm${at}`, ...guest }));
   const { world } = new SimulatedCluster({ hosts, vms, ...oneSwitch(names, linkBps), seed: 1, clock }).connect("one");
   const store = await openStore({ path: ":memory:", clock });
+  const addReport = store.journal.addReport.bind(store.journal);
+  vi.spyOn(store.journal, "addReport").mockImplementation(async (id, report) => {
+    await clock.sleep(reportMs, never);
+    await addReport(id, report);
+  });
   const fixed = { as: "service", observeIntervalMs: 5_000, maxMoves: 16, log: silentLog } as const;
   const service = new Service({ ...fixed, world, store, migration });
   const play = async () => {
@@ -39,6 +47,13 @@ async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, mig
     await service.start();
     await clock.sleep(20_000, never);
     const { waves } = await service.hosts.previewEvacuation(h1, never);
+    const bulk = await service.bulk.preview({
+      action: "migrate",
+      vms: vms.map(({ name }) => name),
+      options,
+      mayVanish: false,
+    });
+    const [ofSource, ofTarget] = names.map((name) => vi.spyOn(world.hypervisor(hostName(name)), "facts"));
     await service.hosts.enterMaintenance(h1, "ann");
     let most = 0;
     for (let look = 0; look < 200; look += 1) {
@@ -49,7 +64,8 @@ async function evacuate({ linkBps = 10e9, cpuThreads = 32, cpuDemand = 0.01, mig
     const moves = await store.journal.pageMoves({ limit: 20 });
     expect(moves.map(({ state }) => state.phase)).toEqual(vms.map(() => "completed"));
     await service.stop(AbortSignal.abort());
-    return { planned: waves[0]?.length, most, plan: moves[0]?.request.plan };
+    const readings = { source: ofSource?.mock.calls.length, target: ofTarget?.mock.calls.length ?? 0 };
+    return { planned: waves[0]?.length, most, readings, bulk, plan: moves[0]?.request.plan };
   };
   const seen = await clock.run(play());
   await store.close();
@@ -74,4 +90,20 @@ test("an evacuation uses the settings of its hosts, and otherwise those of the c
     ofHost: { maxDowntimeMs: 900 },
   });
   expect(plan).toMatchObject({ connections: 4, maxDowntimeMs: 900 });
+});
+
+test("the source lists its VMs once, and the target before each migration", async () => {
+  expect((await evacuate({})).readings).toEqual({ source: 1, target: 9 });
+});
+
+test("a migration that has waited for the result of an earlier one is checked again", async () => {
+  expect((await evacuate({ reportMs: 10_000 })).readings.target).toBe(10);
+});
+
+test("the estimate for many VMs follows the setting of the cluster", async () => {
+  const [one, three] = [
+    await evacuate({ migration: { concurrent: 1 } }),
+    await evacuate({ migration: { concurrent: 3 } }),
+  ];
+  expect((one.bulk.predictedMs ?? 0) / (three.bulk.predictedMs ?? 0)).toBeCloseTo(3);
 });

@@ -1,15 +1,16 @@
 import { paceOf } from "@trunkline/migration";
+import type { InventoryHost } from "@trunkline/model";
 import type { BulkPace } from "@trunkline/scheduler";
-import type { JournalMove, World } from "@trunkline/ports";
+import type { JournalMove } from "@trunkline/ports";
 import { finished } from "../moves/move-history.ts";
 
 export function bulkPaceOf(
-  { inventory }: Pick<World, "inventory">,
+  withSlots: readonly InventoryHost[],
   recent: readonly JournalMove[],
   atOnce: number,
 ): BulkPace {
   const pace = paceOf(recent.flatMap((move) => finished(move)));
-  const hosts = new Map(inventory.hosts.map((host) => [host.name, host]));
+  const hosts = new Map(withSlots.map((host) => [host.name, host]));
   const fixedMs = pace.prepareMs + pace.stopMs + pace.closeMs;
   return {
     atOnce,

@@ -6,7 +6,7 @@
  * - An action that may have been carried out, but has no known result, is reported as failed.
  * - A cancellation is in the record before it is answered. After that, no further VM begins.
  */
-import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults } from "@trunkline/scheduler";
+import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults, hostsWithSlots } from "@trunkline/scheduler";
 import type { BulkChoice, BulkPace } from "@trunkline/scheduler";
 import {
   afterWaking,
@@ -69,6 +69,8 @@ export interface BulkTasksOptions {
   readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   readonly maxMoves: number;
+  /** The cluster's setting for concurrent migrations of one host. */
+  readonly concurrent: number | undefined;
   /** True for the service. A command can cancel the tasks of the service, but does not continue them. */
   readonly outlivesProcess: boolean;
 }
@@ -130,10 +132,12 @@ export class BulkTasks implements BulkPlane {
   }
 
   async preview(spec: BulkSpec): Promise<BulkPlan> {
-    const { store, world, maxMoves } = this.#options;
+    const { store, snapshot, maxMoves, concurrent } = this.#options;
     if (spec.action !== "migrate") return this.#choose(spec).plan;
     const recent = await store.journal.pageMoves({ isOver: true, limit: limits.paceMoves });
-    return this.#choose(spec, bulkPaceOf(world, recent, Math.min(maxMoves, bulkMigrationsAtOnce))).plan;
+    // Leaves out the additional slots of quiet VMs: they share one link, so they hardly shorten the copies.
+    const hosts = hostsWithSlots(snapshot(), [], concurrent);
+    return this.#choose(spec, bulkPaceOf(hosts, recent, Math.min(maxMoves, bulkMigrationsAtOnce))).plan;
   }
 
   async request(spec: BulkSpec, actor: string): Promise<BulkTask> {

@@ -1,8 +1,9 @@
 /** Lets checks share their readings of a host. */
 import type { Known } from "@trunkline/migration";
 import { remembered } from "@trunkline/model";
-import type { HostName, ImageObservation } from "@trunkline/model";
+import type { HostFacts, HostName, ImageObservation } from "@trunkline/model";
 import type { HostFiles, OperatingSystem } from "@trunkline/ports";
+import { tryRead } from "../../concurrency/try-read.ts";
 import type { InformedWorld, SettingsReadings } from "../../knowledge/knowledge.ts";
 
 const limits = {
@@ -10,11 +11,16 @@ const limits = {
   settingsMs: 60_000,
 } as const;
 
+interface CheckWorld extends InformedWorld {
+  /** Only for the identity and the versions of a host, because its list of VMs may be outdated. */
+  earlierFacts(host: HostName, signal: AbortSignal): Promise<Known<HostFacts>>;
+}
+
 /**
  * Returns the world for the checks of one VM on one host. They identify each file once.
- * @param task the plan or task whose VMs share one reading of qemu.conf and SELinux.
+ * @param task the plan or task whose VMs share one reading of qemu.conf, SELinux and versions.
  */
-export function readingOnce(world: InformedWorld, task: string | SettingsReadings = new Map()): InformedWorld {
+export function readingOnce(world: InformedWorld, task: string | SettingsReadings = new Map()): CheckWorld {
   const settings: SettingsReadings =
     typeof task === "string" ? remembered(world.knowledge.settingsOfTasks, task, () => new Map()) : task;
   const images = new Map<string, Promise<readonly ImageObservation[]>>();
@@ -48,5 +54,7 @@ export function readingOnce(world: InformedWorld, task: string | SettingsReading
       }
     );
   };
-  return Object.create(world, { system: { value: system }, files: { value: files } }) as InformedWorld;
+  const earlierFacts: CheckWorld["earlierFacts"] = async (host, signal) =>
+    await once(`${host} facts`, async () => await tryRead(world.hypervisor(host).facts(signal)));
+  return Object.create(world, Object.getOwnPropertyDescriptors({ system, files, earlierFacts })) as CheckWorld;
 }

@@ -13,7 +13,7 @@ import { watchLearning } from "./mac-learning.ts";
 import type { Learning } from "./mac-learning.ts";
 import { NetworkWatch } from "./network-watch.ts";
 import { judgeBroadcasts, judgeReach, wayBack, withLostFrames } from "./reach.ts";
-import type { Reach, Reception } from "./reach.ts";
+import type { Broadcast, Reach, Reception } from "./reach.ts";
 import { receivesTraffic } from "./received-traffic.ts";
 
 const limits = {
@@ -94,6 +94,7 @@ export async function startVerification(
     result: async (askSignal) => {
       const { earliestMs, announced } = noteSwitchOver();
       const answer = listener.isAnswered(listener.wasHeard ? limits.reachMs : limits.unheardMs);
+      const broadcasts = listener.wasHeard ? undefined : broadcastsReceived(world, request, facts, askSignal);
       const [first, isAnswered] = await Promise.all([learning ?? learn(askSignal), answer]);
       const isMissed = !isAnswered && listener.wasHeard;
       const hasLearned = first.evidence.every(({ severity }) => severity !== "warn");
@@ -113,7 +114,7 @@ export async function startVerification(
         fellSilentEarlier: one.lastAnswerAt !== null && Date.parse(one.lastAnswerAt) < earliestMs,
       }));
       const further = await announced;
-      const answered = await reachOf(world, { request, facts }, received, askSignal);
+      const answered = await reachOf(world, { request, facts }, received, (await broadcasts) ?? [], askSignal);
       const { trial = [], ...seen } = await withTrial(world, { request, facts }, answered, askSignal);
       const { reached, unreached, check } = withLostFrames(
         request,
@@ -158,17 +159,24 @@ async function withTrial(
   return { reached: false, unreached, check: { ...reach.check, severity: "warn", message, fix: wayBack(request) } };
 }
 
-/** Uses the VM's broadcasts if it answers nobody. */
+/**
+ * Uses the VM's broadcasts if it answers nobody.
+ * @param early a test right after the switch-over. It counts only if it passed, because the path may not have been ready.
+ */
 async function reachOf(
   world: InformedWorld,
   { request, facts }: Pick<JudgedMove, "request" | "facts">,
   received: readonly Reception[],
+  early: readonly Broadcast[],
   signal: AbortSignal,
 ): Promise<Reach> {
   const seen = judgeReach(request, received, "no host or client could monitor the VM");
   const answers = received.some(({ from, answeredAfter }) => from !== "target" && answeredAfter);
   if (seen.reached !== null || answers) return seen;
-  const broadcasts = await broadcastsReceived(world, request, facts, signal);
+  const havePassed = withConnectedNics(facts.vm).nics.every(({ mac }) =>
+    early.some(({ nic, hasArrived }) => nic === mac && hasArrived),
+  );
+  const broadcasts = havePassed ? early : await broadcastsReceived(world, request, facts, signal);
   if (broadcasts.length === 0) return seen;
   const heard = judgeBroadcasts(request, broadcasts);
   return heard.reached === null && received.some(({ fellSilentEarlier }) => fellSilentEarlier === true) ? seen : heard;
