@@ -1,10 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Connection, ProcedureResult } from "@trunkline/libvirt";
 import { messageOf } from "@trunkline/model";
+import { systemClock } from "../../system/system-clock.ts";
 
-const limits = { attempts: 40, pauseMs: 250 } as const;
+const limits = {
+  /** Ends the wait of a caller without a deadline after ten minutes. */
+  attempts: 2_400,
+  pauseMs: 250,
+} as const;
 
-/** Retries for ten seconds, because libvirt refuses a refresh while a volume is being created in the pool. */
+/** Retries until the caller's deadline, because libvirt refuses a refresh while it creates a volume in the pool. */
 export async function refreshPool(
   connection: Connection,
   pool: ProcedureResult<"storagePoolLookupByTargetPath">["pool"],
@@ -16,7 +20,10 @@ export async function refreshPool(
       return;
     } catch (error) {
       if (attempt === limits.attempts || !messageOf(error).includes("has asynchronous jobs running")) throw error;
-      await sleep(limits.pauseMs, undefined, { signal });
+      // The error of the aborted timer would be reported as an unreachable host.
+      await systemClock.sleep(limits.pauseMs, signal).catch(() => {
+        throw error;
+      });
     }
   }
 }
