@@ -42,10 +42,10 @@ export function evacuationSection({
       others.length > 0 &&
         markup`<h3>Shorter evacuations</h3>${table(
           ["Host", "#Hosts alike", "#Memory", "#Duration", "Busiest link"],
-          others.map(({ host, alike, memoryMiB, durationMs, links: [link] }) => [
+          others.map(({ host, alike, moved, durationMs, links: [link] }) => [
             shortName(host),
             alike.length,
-            memoryText(memoryMiB),
+            memoryText(moved.memoryMiB),
             durationText(durationMs ?? 0),
             link && linkText(link),
           ]),
@@ -87,7 +87,7 @@ const linkText = ({ from, to, isBetweenSites }: EvacuationLink): Content => [
   isBetweenSites && markup` <span class="tag between">between sites</span>`,
 ];
 
-function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOut }: Evacuation): Markup {
+function evacuationPart({ host, alike, vms, moved, durationMs, links, leftOut }: Evacuation): Markup {
   const rows = links.slice(0, linksShown).map((link): readonly Content[] => {
     const { capacityBps, peakBps, peakUtilisation, busyMs } = link;
     const percent = Math.round((peakUtilisation ?? 0) * 100);
@@ -100,7 +100,7 @@ function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOu
       busyMs === null || busyMs === 0 ? "–" : durationText(busyMs),
     ];
   });
-  return markup`<div class="together"><h3>${shortName(host)}: about ${durationText(durationMs ?? 0)} <span class="quiet">${counted(vms, "VM")}, ${memoryText(memoryMiB)}</span></h3>${[
+  return markup`<div class="together"><h3>${shortName(host)}: about ${durationText(durationMs ?? 0)} <span class="quiet">${moved.vms < vms && `${moved.vms} of `}${counted(vms, "VM")}, ${memoryText(moved.memoryMiB)}</span></h3>${[
     alike.length > 0 &&
       markup`<div class="names">Same switches and at most as much memory: ${nameList(alike.map(shortName))}</div>`,
     leftOut

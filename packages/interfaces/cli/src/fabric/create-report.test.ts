@@ -72,6 +72,27 @@ test("the report of the example has the restricted VMs, the trombone, the full i
   expect(unchecked.find(({ kind }) => kind === "switch-cables")?.template).toContain("east-agg1,Ethernet1/10");
 });
 
+test("the size of an evacuation counts only the VMs that its duration covers", async () => {
+  const network = `
+    defaults: { capacity: 10G }
+    segments: [{ name: web, vlan: 10 }, { name: db, vlan: 20 }, { name: moves, vlan: 30, subnets: 10.0.30.0/24 }]
+    devices:
+      - { name: sw, kind: switch, ports: [{ name: p1, trunk: all }, { name: p2, trunk: [web, moves] }] }
+      - { name: h1, kind: host, ports: [{ name: up, trunk: all }], migration: { segment: moves, address: 10.0.30.1 } }
+      - { name: h2, kind: host, ports: [{ name: up, trunk: all }], migration: { segment: moves, address: 10.0.30.2 } }
+    links: [{ a: h1/up, b: sw/p1 }, { a: h2/up, b: sw/p2 }]
+    clusters: [{ name: prod, hosts: [h1, h2] }]
+    endpoints:
+      - { name: web1, device: h1, memoryMiB: 2048, nics: [{ segment: web }] }
+      - { name: db1, device: h1, memoryMiB: 8192, nics: [{ segment: db }] }
+      - { name: client, kind: server, device: sw, nics: [{ segment: web }, { segment: db }] }`;
+  const { report, page } = await run({}, [write("network.yaml", network.replaceAll(/^ {4}/gm, ""))]);
+  expect(report.evacuations.simulated).toMatchObject([
+    { vms: 2, memoryMiB: 10_240, moved: { vms: 1, memoryMiB: 2048 }, leftOut: [{ vms: ["db1"] }] },
+  ]);
+  expect(page).toContain("1 of 2 VMs, 2 GiB");
+});
+
 test("the exit code follows --fail-on, and a second run replaces the report without reading it", async () => {
   edit("switches/west-agg2.cfg", (text) => text.replaceAll("vlan 10,30,50", "vlan 10,20,30,50"));
   expect((await run()).exitCode).toBe(0);

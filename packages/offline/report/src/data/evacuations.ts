@@ -28,9 +28,11 @@ export interface Evacuation {
   readonly alike: readonly string[];
   readonly vms: number;
   readonly memoryMiB: number;
+  /** The part of `vms` and `memoryMiB` that the duration and the links cover. */
+  readonly moved: { readonly vms: number; readonly memoryMiB: number };
   /** Null if no move has a known path and rate. */
   readonly durationMs: number | null;
-  /** VMs that are not in the figures, by reason. */
+  /** VMs that are not in `moved`, by reason. */
   readonly leftOut: readonly { readonly why: string; readonly vms: readonly string[] }[];
   readonly links: readonly EvacuationLink[];
 }
@@ -77,7 +79,7 @@ export function evacuations(index: FabricIndex, sources: ReportSources, judge: H
       const loaded = cluster.hosts
         .map((host) => ({ host, cluster, vms: vmsOn(index, host) }))
         .filter(({ vms }) => vms.length > 0)
-        .map((entry) => ({ ...entry, memoryMiB: entry.vms.reduce((sum, vm) => sum + (vm.memoryMiB ?? 0), 0) }))
+        .map((entry) => ({ ...entry, memoryMiB: memoryOf(entry.vms) }))
         .sort((left, right) => right.memoryMiB - left.memoryMiB);
       return [...grouped(loaded, ({ host }) => cablingOf(index, host)).values()];
     })
@@ -104,6 +106,8 @@ export function evacuations(index: FabricIndex, sources: ReportSources, judge: H
   };
 }
 
+const memoryOf = (vms: readonly Endpoint[]): number => vms.reduce((sum, vm) => sum + (vm.memoryMiB ?? 0), 0);
+
 const cablingOf = (index: FabricIndex, host: string): string =>
   JSON.stringify([
     index.device(host)?.migration?.segment,
@@ -126,7 +130,7 @@ function simulate(
   host: string,
   vms: readonly Endpoint[],
   hosts: readonly string[],
-): Pick<Evacuation, "durationMs" | "leftOut" | "links"> {
+): Pick<Evacuation, "moved" | "durationMs" | "leftOut" | "links"> {
   const { index, sources, judge } = context;
   const targets = hosts.filter((other) => other !== host);
   const moves: TimedMove[] = [];
@@ -177,7 +181,10 @@ function simulate(
       },
     ];
   });
+  const staying = new Set(leftOut.map(({ vm }) => vm));
+  const moved = vms.filter(({ name }) => !staying.has(name));
   return {
+    moved: { vms: moved.length, memoryMiB: memoryOf(moved) },
     durationMs: timeline.moves.some(({ kind }) => kind === "ended") ? timeline.makespanMs : null,
     leftOut: [...grouped(leftOut, ({ why }) => why)].map(([why, own]) => ({ why, vms: own.map(({ vm }) => vm) })),
     links: links.sort(
