@@ -32,11 +32,14 @@ describe("the requirements of a domain", () => {
     expect([bound("strict"), bound("preferred"), bound("interleave")]).toEqual([[1], [], []]);
   });
 
-  it("contain the NUMA nodes of single cells, unless other cells take huge pages from any node", () => {
+  it("contain the NUMA nodes of single cells, also with huge pages", () => {
     const cells = `<cpu><numa><cell id="0"/><cell id="1"/></numa></cpu>`;
     const bound = `${cells}<numatune><memnode cellid="0" mode="strict" nodeset="2"/></numatune>`;
     expect(needs(bound).hostNumaNodes).toEqual([2]);
-    expect(needs(`${bound}<memoryBacking><hugepages/></memoryBacking>`).hostNumaNodes).toEqual([]);
+    expect(needs(`${bound}<memoryBacking><hugepages/></memoryBacking>`)).toMatchObject({
+      hostNumaNodes: [2],
+      isPartlyBound: true,
+    });
   });
 
   it("contain the configured size of huge pages, or 0 for the host's default", () => {

@@ -17,6 +17,8 @@ export interface DomainNeeds {
   readonly hasReenlightenment?: boolean;
   /** NUMA nodes of the host that must provide the memory. Empty if any node is allowed. */
   readonly hostNumaNodes: readonly number[];
+  /** Only some of the guest's NUMA cells are bound to these nodes. The others may use any node. */
+  readonly isPartlyBound?: boolean;
   /** Size of the huge pages. 0 means the host's default size. Undefined if the domain uses ordinary pages. */
   readonly hugePageKiB?: number;
   readonly secrets: readonly DomainSecret[];
@@ -55,7 +57,7 @@ export function readNeeds(domain: XmlElement): DomainNeeds {
     ...(isNotified && { hasReenlightenment: true }),
     ...present("tscHz", tscHzOf(domain)),
     hostCpus: numbersOf([attribute(find(domain, "vcpu"), "cpuset"), ...pins]),
-    hostNumaNodes: boundNodesOf(domain),
+    ...boundNodesOf(domain),
     ...present("hugePageKiB", hugePageOf(find(domain, "memoryBacking", "hugepages"))),
     secrets: secretsIn(find(domain, "devices")),
     blockJobs: findAll(domain, "devices", "disk")
@@ -203,14 +205,15 @@ const managers: readonly { readonly name: string; readonly namespace: string; re
 
 export const domainManagers: readonly string[] = managers.map(({ name }) => name);
 
-function boundNodesOf(domain: XmlElement): readonly number[] {
+function boundNodesOf(domain: XmlElement): Pick<DomainNeeds, "hostNumaNodes" | "isPartlyBound"> {
   // The modes "preferred" and "interleave" also work without the node (formatdomain, "NUMA Node Tuning").
   const bindings = elementsOf(find(domain, "numatune")).filter((one) =>
     ["strict", "restrictive", undefined].includes(attribute(one, "mode")),
   );
   const isAllBound =
     bindings.some(({ name }) => name === "memory") || bindings.length >= findAll(domain, "cpu", "numa", "cell").length;
-  // Free huge pages are counted on the bound nodes only, which is too few if some cells may use any node.
-  if (!isAllBound && find(domain, "memoryBacking", "hugepages") !== undefined) return [];
-  return numbersOf(bindings.map((one) => attribute(one, "nodeset")));
+  return {
+    hostNumaNodes: numbersOf(bindings.map((one) => attribute(one, "nodeset"))),
+    ...(bindings.length > 0 && !isAllBound && { isPartlyBound: true }),
+  };
 }

@@ -123,7 +123,8 @@ function numaNodesOnTarget(
 }
 
 function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = [] }: HostEquipment): CheckOutcome {
-  const { hostNumaNodes, hugePageKiB = 0 } = needs;
+  const { hugePageKiB = 0 } = needs;
+  const hostNumaNodes = needs.isPartlyBound === true ? [] : needs.hostNumaNodes;
   const usable = numaNodes.filter(({ id }) => hostNumaNodes.length === 0 || hostNumaNodes.includes(id));
   const sizes = usable.flatMap(({ freePages }) => freePages).filter(({ sizeKiB }) => sizeKiB > ordinaryPageKiB);
   // Without a page size in the definition, libvirt uses the host's default: the smallest size of huge pages.

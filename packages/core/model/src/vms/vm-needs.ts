@@ -17,6 +17,8 @@ export interface VmNeeds {
   readonly hasReenlightenment?: boolean;
   /** NUMA nodes of the host that must provide the memory; an empty list allows all nodes. */
   readonly hostNumaNodes: readonly number[];
+  /** Only some of the guest's NUMA cells are bound to these nodes. The others may use any node. */
+  readonly isPartlyBound?: boolean;
   /** Size of the VM's huge pages; 0: the host's default size. */
   readonly hugePageKiB?: number;
   readonly secrets: readonly VmSecret[];

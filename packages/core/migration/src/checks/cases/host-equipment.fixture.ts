@@ -57,6 +57,7 @@ export const hostEquipmentCases = (): readonly CheckCase[] => [
   ["huge-pages", "just enough on all nodes together", huge({}, 256, 256), "pass"],
   ["huge-pages", "one page too few", huge({}, 256, 255), "block"],
   ["huge-pages", "enough, but on another node", huge({ hostNumaNodes: [0] }, 0, 512), "block"],
+  ["huge-pages", "on all nodes for unbound cells", huge({ hostNumaNodes: [0], isPartlyBound: true }, 256, 256), "pass"],
   ["huge-pages", "of the host's default size", huge({ hugePageKiB: 0 }, 512, 0), "pass"],
   ["huge-pages", "of a size that the target does not have", huge({ hugePageKiB: 1_048_576 }, 512, 512), "block"],
   ["huge-pages", "a host without any", needing({ hugePageKiB: 0 }, { numaNodes: [] }), "block"],
