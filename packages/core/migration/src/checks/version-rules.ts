@@ -104,6 +104,22 @@ export const versionRules: readonly VersionRule[] = [
     source: "libvirt, NEWS.rst, v10.2.0: Fix migration from libvirt older than 9.10.0",
   },
   {
+    rule: "virtio-queues",
+    // 10.0.13 gives virtio queues 1024 entries, and 11.1 loads no queue that is larger than its own. Only this source
+    // release is known to be affected. Nothing shows on which release a guest has booted.
+    releases: [
+      { end: "source", program: "QEMU", since: release(10, 0, 13), fixedIn: release(10, 0, 14) },
+      { end: "target", program: "QEMU", since: release(11, 1) },
+    ],
+    applies: () => true,
+    severity: "warn",
+    problem:
+      'if the guest has virtio devices and has booted on QEMU 10.0.13, the target may reject it at the end of the copy ("vring.num 1024 exceeds allocated max")',
+    fix: () => "if the migration fails, shut the VM down and migrate it with --allow-offline; avoid post-copy",
+    source:
+      "qemu-devel, July 2026: virtio: stop migrating num_default, validate vring.num on load; seen with Debian's builds",
+  },
+  {
     rule: "tls-rekey",
     // The fault is in GnuTLS. The workaround that was written for QEMU 10.1 was disabled before its release.
     releases: [],

@@ -178,6 +178,12 @@ export const generalTables = {
         "libvirt 10.2 on the target",
       ),
     ],
+    "virtio-queues": [
+      warn(
+        "from QEMU 10.0.13 to 11.1 or later, which may reject virtio devices that have booted on 10.0.13: `vring.num 1024 exceeds allocated max`. Seen with Debian's builds; other stable releases are untested",
+        "migrate the VM while it is off",
+      ),
+    ],
     "tls-rekey": [
       block(
         "encrypted copy of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. Does not apply if the VM's QEMU and the target are known to have GnuTLS 3.8.11 or later",

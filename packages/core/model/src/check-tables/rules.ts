@@ -178,6 +178,7 @@ const rules = {
   "trunk-symmetry": other,
   "undefined-vlan": other,
   userfaultfd: other,
+  "virtio-queues": other,
   virtiofs: { ...other, applies: "live", stopsQemu: true },
   "vlan-heard": { ...network, block: "held", answers: "vlan" },
   "vlan-path": { ...network, cutsOff: true, answers: "vlan" },
