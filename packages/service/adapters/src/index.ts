@@ -7,7 +7,7 @@ export { lldpcliNeighbors } from "./lldpd/lldpcli-json.ts";
 export { openIdLogin } from "./login/openid-login.ts";
 export { managerConnector } from "./managers/connector.ts";
 export { readManagerRecording } from "./managers/recording.ts";
-export { alarmSenders, liveAlarmSenders } from "./notify/senders.ts";
+export { liveAlarmSenders } from "./notify/senders.ts";
 export { openVSwitchReader } from "./openvswitch/open-vswitch-reader.ts";
 export { physicalSwitches } from "./physical-switch/physical-switches.ts";
 export { SwitchRegistry } from "./physical-switch/switch-registry.ts";

@@ -2,8 +2,8 @@
  * Runs a controller that follows the current leader. The follower answers at its own address, forwards requests and
  * takes over when the leader's lease ends. Unfinished work of the former leader is settled as after a crash.
  */
-import { systemClock, systemRandom, alarmSenders } from "@trunkline/adapters";
-import { serviceLogOf } from "@trunkline/config";
+import { systemClock, systemRandom, liveAlarmSenders } from "@trunkline/adapters";
+import { LiveConfig, serviceLogOf } from "@trunkline/config";
 import { followerAlarms } from "@trunkline/controller";
 import { ServedCertificate, CallerSigner, listen } from "@trunkline/server";
 import type { Logger, ServiceConfig } from "@trunkline/config";
@@ -23,6 +23,8 @@ const limits = {
 
 export interface FollowOptions {
   readonly config: ServiceConfig;
+  /** Paths of the settings in the configuration file, which take precedence over stored ones. */
+  readonly fileFields: ReadonlySet<string>;
   readonly logger: Logger;
   readonly world: World;
   readonly reader: PostgresStore;
@@ -66,9 +68,12 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
     following: { leader: () => watch.leader, callerSigner },
     tls: options.tls,
   });
-  const alarms = followerAlarms({
+  const alarms = await followerAlarms({
     problem: () => watch.problem,
-    sending: { ...config.alarms, senders: alarmSenders(config.alarms, systemClock) },
+    readSending: async () => {
+      const settings = await LiveConfig.open(config, options.fileFields, reader.intents);
+      return { ...settings.alarms, senders: liveAlarmSenders(config.alarms, systemClock, settings)() };
+    },
     clock: systemClock,
     log: serviceLogOf(logger),
   });

@@ -74,6 +74,7 @@ export async function serve(options: ServeOptions, openWorld: OpenWorld = worldO
     if (stopping.first.aborted) return;
     const lead = await takeLead({
       config: written,
+      fileFields: writtenFields(options.config),
       folder,
       path,
       // A simulated cluster exists only in this process, so no other controller could lead.

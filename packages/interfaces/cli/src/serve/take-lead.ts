@@ -19,10 +19,12 @@ import { databaseOf, rememberDatabase } from "../access/state-store.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
 import { follow } from "./follow.ts";
+import type { FollowOptions } from "./follow.ts";
 import { notifyReady } from "./notify-systemd.ts";
 
 export interface LeadOptions {
   readonly config: ServiceConfig;
+  readonly fileFields: FollowOptions["fileFields"];
   readonly folder: string;
   readonly path: string;
   readonly database: ServiceConfig["store"];

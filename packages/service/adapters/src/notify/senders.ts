@@ -22,7 +22,7 @@ export function liveAlarmSenders(
   };
 }
 
-export function alarmSenders(config: ServiceConfig["alarms"], clock: Clock): readonly AlarmSender[] {
+function alarmSenders(config: ServiceConfig["alarms"], clock: Clock): readonly AlarmSender[] {
   const { mail, webhook, alertmanager, intervalMs } = config;
   return [
     ...(mail === undefined ? [] : [mailSender({ ...mail, ...secretIn("password", mail.passwordFile) })]),

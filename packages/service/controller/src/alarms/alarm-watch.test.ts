@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { createServer as createMailServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { networkInterfaces } from "node:os";
-import { alarmSenders, systemClock } from "@trunkline/adapters";
+import { liveAlarmSenders, systemClock } from "@trunkline/adapters";
 import type { Alarm } from "@trunkline/model";
 import { openStore } from "@trunkline/store";
 import { afterEach, expect, it } from "vitest";
@@ -96,7 +96,7 @@ async function watched(
     },
     clock: systemClock,
     log: { warn: (text) => warnings.push(text) },
-    sending: { ...settings, senders: alarmSenders(settings, systemClock) },
+    sending: { ...settings, senders: liveAlarmSenders(settings, systemClock, undefined)() },
   });
   return { watch, warnings };
 }

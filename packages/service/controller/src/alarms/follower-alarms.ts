@@ -3,6 +3,7 @@
  * there is no store.
  */
 import type { AlarmRecord } from "@trunkline/model";
+import { repeat } from "@trunkline/ports";
 import type { Clock, Intents, ServiceLog } from "@trunkline/ports";
 import { AlarmWatch } from "./alarm-watch.ts";
 import type { AlarmSending } from "./alarm-watch.ts";
@@ -17,12 +18,28 @@ export interface FollowerAlarms {
 
 export interface FollowerAlarmOptions {
   readonly problem: () => StoreProblem | undefined;
-  readonly sending: AlarmSending;
+  /** Reads the receivers, some of which are in the database. The last result applies while the database is lost. */
+  readonly readSending: () => Promise<AlarmSending>;
   readonly clock: Clock;
   readonly log: Pick<ServiceLog, "warn">;
 }
 
-export function followerAlarms({ problem, sending, clock, log }: FollowerAlarmOptions): FollowerAlarms {
+export async function followerAlarms({
+  problem,
+  readSending,
+  clock,
+  log,
+}: FollowerAlarmOptions): Promise<FollowerAlarms> {
+  const sending = { ...(await readSending()) };
+  const stopping = new AbortController();
+  // A separate loop, because a query that hangs must not delay the alarm. The alarm itself reports failed queries.
+  void repeat(async () => Object.assign(sending, await readSending()), {
+    clock,
+    signal: stopping.signal,
+    pauseMs: sending.intervalMs,
+    isLater: true,
+    onError: () => undefined,
+  });
   const records = new Map<string, AlarmRecord>();
   const watch = new AlarmWatch({
     list: { list: async () => storeAlarms(problem()) },
@@ -37,7 +54,10 @@ export function followerAlarms({ problem, sending, clock, log }: FollowerAlarmOp
   });
   watch.start(sending);
   return {
-    stop: async () => await watch.stop(),
+    stop: async () => {
+      stopping.abort();
+      await watch.stop();
+    },
     handOver: async (intents) => {
       for (const record of records.values()) await intents.putAlarm(record);
     },
