@@ -11,7 +11,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "service.set": "Change setting",
   "hosts.add": "Add host",
   "hosts.migration-address": "Set migration address",
-  "hosts.migration-settings": "Change migration settings",
+  "hosts.migration-settings": "Change settings of host",
   "hosts.set-names": "Set names of networks and folders",
   "hosts.remove": "Remove host",
   "ssh.trust-host": "Trust host key",

@@ -10,6 +10,8 @@ export const quarantineBody = z.strictObject({
 export const hostListSchema = z.object({ items: z.array(hostSchema) });
 
 const text = plainText(limits.uriChars);
+const memoryMiBMax = 1_073_741_824;
+const cpuThreadsMax = 65_536;
 const budget = z.int().min(0).max(1_000);
 
 export const newHostSchema = z.strictObject({
@@ -21,10 +23,10 @@ export const newHostSchema = z.strictObject({
   memoryMiB: z
     .int()
     .min(1)
-    .max(1_073_741_824)
+    .max(memoryMiBMax)
     .optional()
     .describe("Memory for all VMs together. Default: the memory that libvirt reports."),
-  cpuThreads: z.int().min(1).max(65_536).optional().describe("Processor threads for all VMs together."),
+  cpuThreads: z.int().min(1).max(cpuThreadsMax).optional().describe("Processor threads for all VMs together."),
   migration: z
     .strictObject({
       address: ipAddress,
@@ -68,6 +70,22 @@ export const migrationSettingsBody = z.strictObject({
   ),
   maxDowntimeMs: hostSetting(limits.downtimeMsMax, "Longest pause of a guest."),
   concurrent: hostSetting(64, "Concurrent migrations from the host, and to it."),
+  peerUri: text
+    .or(z.literal(""))
+    .optional()
+    .describe("Address of libvirt for other hosts. Empty: none. Absent: unchanged."),
+  memoryMiB: z
+    .int()
+    .min(0)
+    .max(memoryMiBMax)
+    .optional()
+    .describe("Memory for all VMs together. 0: all. Absent: unchanged."),
+  cpuThreads: z
+    .int()
+    .min(0)
+    .max(cpuThreadsMax)
+    .optional()
+    .describe("Processor threads for all VMs together. 0: all. Absent: unchanged."),
 });
 
 const nameChanges = (name: z.ZodString) =>

@@ -195,6 +195,19 @@ test("adds, replaces and removes hosts while running", async () => {
   expect(events.filter((event) => event.kind === "vm")).toEqual([]);
 });
 
+test("keeps the connection and the known VMs of a host whose capacity changes", async () => {
+  const libvirt = new SmallLibvirt("h1", [smallVm(1)]);
+  const { world, collector, host, vmsOn } = await observe([libvirt], 20);
+  await collector.refresh(never);
+  const hypervisor = world.hypervisor(libvirt.host.name);
+  await world.attach({ ...libvirt.host, memoryMiB: 777, cpuThreads: 3, peerUri: "qemu+tls://h1/system" });
+  collector.hostsChanged();
+  expect(vmsOn("h1")).toHaveLength(1);
+  expect(world.hypervisor(libvirt.host.name)).toBe(hypervisor);
+  await collector.refresh(never);
+  expect(host("h1")?.figures).toMatchObject({ memoryMiB: 777, cpuThreads: 3 });
+});
+
 test("stops during a query, and sends no further queries", async () => {
   const libvirt = new SmallLibvirt("h1", [smallVm(1)]);
   const { collector } = await observe([libvirt], 10);

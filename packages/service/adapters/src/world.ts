@@ -226,11 +226,11 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   };
 }
 
+/** Blanks for the fields of a host that no open connection depends on. */
+const blankSettings = { power: [], migration: {}, names: {}, moveBudget: {}, peerUri: "", memoryMiB: 0, cpuThreads: 0 };
+
 const hasSameConnections = (one: InventoryHost, other: InventoryHost): boolean =>
-  isDeepStrictEqual(
-    { ...one, power: [], migration: {}, names: {}, moveBudget: {} },
-    { ...other, power: [], migration: {}, names: {}, moveBudget: {} },
-  );
+  isDeepStrictEqual({ ...one, ...blankSettings }, { ...other, ...blankSettings });
 
 function unknownHost(name: HostName, inventory: Inventory): TrunklineError {
   const names = inventory.hosts.map((host) => host.name);

@@ -21,7 +21,7 @@ export function controllerVm({ vm, source, target, controllerVm: own }: MoveFact
       ...about,
       severity: "block",
       message: `Trunkline runs in ${vm.name} and would be paused with it, so it could not resume the VM on ${target}`,
-      fix: `add peerUri to ${target} in the inventory (the libvirt URI by which ${source} reaches it), or migrate ${vm.name} with Trunkline on another machine`,
+      fix: `add peerUri to ${target} in the inventory or with --peer-uri of host set (the libvirt URI by which ${source} reaches it), or migrate ${vm.name} with Trunkline on another machine`,
     },
   ];
 }

@@ -26,14 +26,19 @@ export function settingsBetween(
   return { connections: valueOf("connections"), maxDowntimeMs: valueOf("maxDowntimeMs") };
 }
 
-export type HostMigrationSettings = Omit<MigrationSettings, "tls">;
+export type HostMigrationSettings = Omit<MigrationSettings, "tls"> &
+  Pick<InventoryHost, "peerUri" | "memoryMiB" | "cpuThreads">;
 
-/** @param changes 0 removes a setting of the host. */
+/** @param changes 0, or an empty `peerUri`, removes a setting of the host. */
 export function withMigrationSettings(
-  { migration: before, moveBudget: budget, ...host }: InventoryHost,
-  { concurrent, ...changes }: HostMigrationSettings,
+  { migration: before, moveBudget: budget, ...others }: InventoryHost,
+  { concurrent, connections: newConnections, maxDowntimeMs: newDowntimeMs, ...changes }: HostMigrationSettings,
 ): InventoryHost {
-  const { connections, maxDowntimeMs, ...rest } = { ...before, ...defined(changes) };
+  const { connections, maxDowntimeMs, ...rest } = {
+    ...before,
+    ...defined({ connections: newConnections, maxDowntimeMs: newDowntimeMs }),
+  };
+  const { peerUri, memoryMiB, cpuThreads, ...host } = { ...others, ...defined(changes) };
   const migration = {
     ...rest,
     ...defined({ connections: unlessZero(connections), maxDowntimeMs: unlessZero(maxDowntimeMs) }),
@@ -41,6 +46,11 @@ export function withMigrationSettings(
   const moveBudget = concurrent === undefined ? budget : { in: concurrent, out: concurrent };
   return {
     ...host,
+    ...defined({
+      peerUri: peerUri === "" ? undefined : peerUri,
+      memoryMiB: unlessZero(memoryMiB),
+      cpuThreads: unlessZero(cpuThreads),
+    }),
     ...(Object.keys(migration).length > 0 && { migration }),
     ...(moveBudget !== undefined && concurrent !== 0 && { moveBudget }),
   };

@@ -110,7 +110,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name/migration-settings",
     role: "operator",
     acts: "once-by-key",
-    summary: "Changes the settings of an added host for all migrations from and to it.",
+    summary: "Changes the settings of an added host for all migrations from and to it, and its capacity for VMs.",
     params: hostParams,
     body: migrationSettingsBody,
     answers: { 204: z.null() },

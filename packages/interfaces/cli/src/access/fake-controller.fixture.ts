@@ -1,5 +1,6 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
 import { versionHeader } from "@trunkline/api";
 import { vi } from "vitest";
 import { runProgram } from "../run-program.ts";
@@ -29,11 +30,15 @@ export async function runCaptured(args: readonly string[]): Promise<CommandResul
  */
 export async function runWithController(
   args: readonly string[],
-  answerTo: (request: string) => unknown,
+  answerTo: (request: string, body: string) => unknown,
+  status = 200,
 ): Promise<CommandResult> {
-  const server = createServer(({ method = "", url = "" }, response) => {
-    response.writeHead(200, { "content-type": "application/json", [versionHeader]: version });
-    response.end(JSON.stringify(answerTo(`${method} ${url.replace(/\?.*/, "")}`)));
+  const server = createServer((request, response) => {
+    const { method = "", url = "" } = request;
+    response.writeHead(status, { "content-type": "application/json", [versionHeader]: version });
+    void text(request).then((body) =>
+      response.end(JSON.stringify(answerTo(`${method} ${url.replace(/\?.*/, "")}`, body))),
+    );
   });
   await new Promise<void>((resolve) => {
     server.listen(0, "127.0.0.1", resolve);

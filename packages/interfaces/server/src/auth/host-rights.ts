@@ -8,7 +8,7 @@ import { parseLibvirtUri, uriParameters } from "@trunkline/libvirt";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Caller } from "./credentials.ts";
 
-type NamedHost = Pick<ReadInputOf<"hosts.add", "body">, "uri" | "peerUri" | "shell" | "virtualSwitch">;
+type NamedHost = Partial<Pick<ReadInputOf<"hosts.add", "body">, "uri" | "peerUri" | "shell" | "virtualSwitch">>;
 
 const allowedParameters: ReadonlySet<string> = new Set(["mode", "proxy", "no_tty", "no_verify"]);
 const allowedPaths: ReadonlySet<string> = new Set(["/", "/system", "/session"]);
@@ -19,7 +19,7 @@ export function requireRightsFor(host: NamedHost, { role, scopes }: Caller): voi
   const part = adminPartOf(host);
   if (part === undefined) return;
   throw new TrunklineError("auth.forbidden", `only an admin can use a host with ${part}`, {
-    hint: "Use a plain address such as qemu+ssh://root@kvm1/system, or ask an admin to add the host.",
+    hint: "Use a plain address such as qemu+ssh://root@kvm1/system, or ask an admin.",
   });
 }
 
@@ -28,7 +28,8 @@ function adminPartOf({ uri, peerUri, shell, virtualSwitch }: NamedHost): string 
   const sockets = [virtualSwitch?.ovsdb, virtualSwitch?.control, virtualSwitch?.openflow];
   if (sockets.some((socket) => socket !== undefined && !socket.startsWith("tcp:")))
     return "a virtual switch that is not reached by TCP";
-  return adminPartOfUri(hostDestination(uri).uri) ?? (peerUri === undefined ? undefined : adminPartOfUri(peerUri));
+  const part = uri === undefined ? undefined : adminPartOfUri(hostDestination(uri).uri);
+  return part ?? (peerUri === undefined || peerUri === "" ? undefined : adminPartOfUri(peerUri));
 }
 
 function adminPartOfUri(text: string): string | undefined {

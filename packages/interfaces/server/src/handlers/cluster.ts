@@ -50,7 +50,8 @@ export function clusterHandlers({
       await plane.hosts.setMigrationAddress(params.name, body.address, signal);
       return { status: 204, body: null };
     },
-    "hosts.migration-settings": async ({ params, body }) => {
+    "hosts.migration-settings": async ({ params, body, caller }) => {
+      requireRightsFor(body, caller);
       await plane.hosts.setMigrationSettings(params.name, body);
       return { status: 204, body: null };
     },

@@ -7,7 +7,7 @@
  * 4. Each change is reported once as an event, after `current` contains it.
  * 5. A collector can be handed to the next control plane with its readings.
  */
-import type { ClusterEvent, HostName, Inventory, InventoryHost, NetworkLink, Snapshot } from "@trunkline/model";
+import type { ClusterEvent, HostName, Inventory, NetworkLink, Snapshot } from "@trunkline/model";
 import { Deadlines, Slots, unlessAborted, sharedLimits } from "@trunkline/ports";
 import type { HypervisorEvent, World } from "@trunkline/ports";
 import { changesOf } from "./cluster-changes.ts";
@@ -184,7 +184,12 @@ export class Collector {
     this.#inventory = inventory;
     const declared = new Map(inventory.hosts.map((host) => [host.name, host]));
     for (const [name, observer] of this.#observers) {
-      if (isSameHost(declared.get(name), observer.host)) continue;
+      const host = declared.get(name);
+      // A new observer would forget the last known VMs of an unreachable host.
+      if (host?.uri === observer.host.uri) {
+        observer.host = host;
+        continue;
+      }
       this.#observers.delete(name);
       this.#retire(observer);
     }
@@ -268,11 +273,6 @@ export class Collector {
       this.#slots.takeBack(clock.nowMs() - Math.max(limits.slotMs, limits.slotTimes * this.#usualMs));
     }
   }
-}
-
-/** Compares only the fields that surveys use. */
-function isSameHost(now: InventoryHost | undefined, before: InventoryHost): boolean {
-  return (["uri", "memoryMiB", "cpuThreads", "cpuSpeed"] as const).every((field) => now?.[field] === before[field]);
 }
 
 function isSame(

@@ -106,7 +106,7 @@ export class HostController {
     await this.inTurn(async () => {
       const known = this.added(
         name,
-        "Set `migration` or `moveBudget` of the host in that file, and restart the controller.",
+        "Change the host in that file, and restart the controller: trunkline help inventory",
       );
       const host = parseHost(withMigrationSettings(known, changes));
       await store.intents.putHost(host);

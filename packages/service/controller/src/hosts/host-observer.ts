@@ -43,7 +43,8 @@ export interface HostObserverOptions {
 }
 
 export class HostObserver {
-  readonly host: InventoryHost;
+  /** A changed capacity applies from the next reading. */
+  host: InventoryHost;
   #options: HostObserverOptions;
   readonly #abortController = new AbortController();
   readonly #waiting: (() => void)[] = [];

@@ -83,7 +83,7 @@ function refuseImpossible(world: RequestWorld, spec: PlacedMove): void {
     "usage.invalid",
     `a peer-to-peer migration to ${target} requires the libvirt URI that other hosts use for ${target}`,
     {
-      hint: `Set peerUri of ${target} in the inventory, or use the driver \`client\` (omit --p2p).`,
+      hint: `Set peerUri of ${target} in the inventory or with --peer-uri of host set, or use the driver \`client\` (omit --p2p).`,
     },
   );
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
 import { TrunklineError, hasOwnNames, hostName } from "@trunkline/model";
-import type { HostName, HostNames, RememberedNames } from "@trunkline/model";
+import type { HostMigrationSettings, HostName, HostNames, RememberedNames } from "@trunkline/model";
 import { withClient } from "../../access/open-client.ts";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
@@ -13,6 +13,9 @@ interface SetOptions extends GlobalOptions {
   readonly connections?: string;
   readonly maxDowntime?: string;
   readonly concurrent?: string;
+  readonly peerUri?: string;
+  readonly memory?: string;
+  readonly cpuThreads?: string;
   readonly migrationAddress?: string;
   readonly network?: readonly string[];
   readonly storage?: readonly string[];
@@ -32,6 +35,9 @@ export function addSetCommand(host: Command): void {
     .option("--connections <count>", "TCP connections for each migration; 0: as the cluster")
     .option("--max-downtime <time>", "longest pause of a guest, such as 500ms; 0: as the cluster")
     .option("--concurrent <count>", "concurrent migrations from and to the host; 0: as the cluster")
+    .option("--peer-uri <uri>", "libvirt URI for peer-to-peer migrations; empty: none")
+    .option("--memory <MiB>", "total memory for VMs; 0: all")
+    .option("--cpu-threads <n>", "processor threads for VMs; 0: all")
     .description("change an added host")
     .action(async (name: string, _: unknown, command: Command) => {
       await set(hostName(name), command.optsWithGlobals<SetOptions>());
@@ -41,14 +47,15 @@ export function addSetCommand(host: Command): void {
 async function set(name: HostName, options: SetOptions): Promise<void> {
   const { migrationAddress, network, storage } = options;
   const changesNames = (network ?? storage) !== undefined;
-  const changesSettings = (options.connections ?? options.maxDowntime ?? options.concurrent) !== undefined;
+  const settings = settingsOf(options);
+  const changesSettings = Object.values(settings).some((value) => value !== undefined);
   // Each kind of change is one request, so a refusal never leaves half of a command done.
   if ([migrationAddress !== undefined, changesNames, changesSettings].filter(Boolean).length !== 1)
     throw new TrunklineError(
       "usage.invalid",
-      "give either --migration-address, or --network and --storage, or --connections, --max-downtime and --concurrent",
+      "give either --migration-address, or --network and --storage, or any of --connections, --max-downtime, --concurrent, --peer-uri, --memory and --cpu-threads",
     );
-  if (changesSettings) return await setSettings(name, options);
+  if (changesSettings) return await setSettings(name, settings, options);
   const body = { networks: changesOf("--network", network), storage: changesOf("--storage", storage) };
   const params = { name };
   const names = await withClient(options, { acts: true }, async ({ client }) => {
@@ -62,28 +69,34 @@ async function set(name: HostName, options: SetOptions): Promise<void> {
   else printText(hasOwnNames(names) ? nameLines(names) : `${name} uses the same names as the other hosts`);
 }
 
-async function setSettings(name: HostName, options: SetOptions): Promise<void> {
-  const { maxDowntime } = options;
-  const body = {
+function settingsOf(options: SetOptions): HostMigrationSettings {
+  const { maxDowntime, peerUri } = options;
+  return {
     connections: countOf("--connections", options.connections),
     maxDowntimeMs:
       maxDowntime === undefined || maxDowntime === "0"
         ? countOf("--max-downtime", maxDowntime)
         : durationOf("--max-downtime", maxDowntime, "ms"),
     concurrent: countOf("--concurrent", options.concurrent),
+    peerUri,
+    memoryMiB: countOf("--memory", options.memory),
+    cpuThreads: countOf("--cpu-threads", options.cpuThreads),
   };
+}
+
+async function setSettings(name: HostName, body: HostMigrationSettings, options: GlobalOptions): Promise<void> {
   await withClient(options, { acts: true }, async ({ client }) => {
     await client.call("hosts.migration-settings", { params: { name }, body }, { signal: requestTimeout() });
   });
   if ((body.connections ?? 1) > 1)
     note("warning: before QEMU 11.0, a VM can crash if a migration with several connections fails");
   if (options.json === true) printJson({ host: name, ...body });
-  else printText(`the next migrations from and to ${name} use the new settings`);
+  else printText(`the next plans and migrations use the new settings of ${name}`);
 }
 
 function countOf(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  if (/^\d{1,4}$/.test(text)) return Number(text);
+  if (/^\d{1,10}$/.test(text)) return Number(text);
   throw new TrunklineError("usage.invalid", `${option} ${text} is not a whole number`);
 }
 
