@@ -3,12 +3,12 @@ import type { ErrorEntry } from "./errors.ts";
 
 export function errorPage(table: Readonly<Record<string, ErrorEntry>>): string {
   const rows = Object.entries(table).map(
-    ([code, { meaning, hint }]) => `| \`${code}\` | ${cell(meaning)} | ${cell(hint)} |`,
+    ([code, { meaning, hint }]) => `| \`${code}\` | ${cell(meaning)} | ${cell(nextStep(hint))} |`,
   );
   return [
     "# Error codes",
     "",
-    "Codes are stable. An error often has a more specific `hint` than the next step below. The exit code is 2 for `usage.invalid`, 78 if `serve` under systemd rejects its configuration, inventory or store as invalid, and otherwise 1. The lab has further `lab.*` codes.",
+    "Codes are stable. An error often has a more specific `hint` than the next step below. [Commands](cli.md#rules-for-all-commands) has the exit codes. The lab has further `lab.*` codes.",
     "",
     "| code | meaning | next step |",
     "|---|---|---|",
@@ -16,6 +16,10 @@ export function errorPage(table: Readonly<Record<string, ErrorEntry>>): string {
     "",
   ].join("\n");
 }
+
+/** Leaves only the command of a hint such as "List the hosts with: trunkline host list", whose words repeat it. */
+const nextStep = (hint: string): string =>
+  hint.replace(/^(?:List|Show|Start|Wake) [\w ]+ with: ((?:trunkline|virsh) [\w -]+)$/, "`$1`");
 
 /** Escapes characters that would end the table cell or be read as HTML. */
 const cell = (text: string): string =>

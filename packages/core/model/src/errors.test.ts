@@ -69,6 +69,11 @@ describe("the table of errors", () => {
     expect(page).toContain("| `rule.unknown` | There is no such rule. | List the rules. |");
   });
 
+  it("shows only the command of a hint that says nothing else", () => {
+    const page = errorPage({ "a.b": { meaning: "No such rule.", hint: "List the rules with: trunkline rule list" } });
+    expect(page).toContain("| No such rule. | `trunkline rule list` |");
+  });
+
   it("escapes bars and angle brackets on the page", () => {
     const page = errorPage({ "a.b": { meaning: "This | that\n<id>.", hint: "Try again." } });
     expect(page).toContain(String.raw`| ${"`a.b`"} | This \| that &lt;id>. |`);

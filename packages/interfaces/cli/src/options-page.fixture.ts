@@ -4,6 +4,7 @@
  * They follow a comment such as `[//]: # (options: host)`, which is not rendered. Options that a command shares with
  * an earlier command are listed by name only.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { Command, Option } from "commander";
 
 const mark = /^\[\/\/\]: # \(options: ([a-z -]+)\)\n\n/gm;
@@ -43,22 +44,24 @@ interface Line {
 }
 
 function linesOf(command: Command, everywhere: ReadonlySet<string>, ofMigrate: ReadonlySet<string>): readonly string[] {
-  const first = new Map<string, string>([...ofMigrate].map((text) => [text, "migrate"]));
+  const first = new Map<string, string>([...ofMigrate].map((text) => [text, "for migrate"]));
   const lines = leavesOf(command, currentName(command.name())).flatMap(({ path, command: leaf }): readonly Line[] => {
     const head = { left: `trunkline ${path}${argumentsOf(leaf)}`, right: leaf.description() };
     const options = optionsOf(leaf, everywhere);
-    // If several options are the same as those of an earlier command, one line stands for all of them.
+    if (options.length > 0 && isDeepStrictEqual(options.map(textOf), [...ofMigrate]))
+      return [{ ...head, right: "the same as migrate" }];
+    // One line names the options that this section has explained, and one a series of the options of migrate.
     const earlierOf = (option: Option): string => first.get(textOf(option)) ?? "";
     const shared = [...new Set(options.map(earlierOf))]
       .map((earlier) => ({ earlier, same: options.filter((option) => earlierOf(option) === earlier) }))
-      .filter(({ earlier, same }) => earlier !== "" && same.length > 2);
+      .filter(({ earlier, same }) => earlier === "above" || (earlier !== "" && same.length > 2));
     const own = options.filter((option) => !shared.some(({ same }) => same.includes(option)));
-    for (const option of own) if (!first.has(textOf(option))) first.set(textOf(option), path);
+    for (const option of own) if (!first.has(textOf(option))) first.set(textOf(option), "above");
     return [
       head,
       ...own.map((option) => ({ left: `  ${option.flags}`, right: meaningOf(option) })),
       ...shared.flatMap(({ earlier, same }) =>
-        wrapped(`as for ${earlier}:`, same.map(nameOf)).map((left) => ({ left: `  ${left}`, right: "" })),
+        wrapped(`as ${earlier}:`, same.map(nameOf)).map((left) => ({ left: `  ${left}`, right: "" })),
       ),
     ];
   });
