@@ -44,19 +44,23 @@ interface Line {
 }
 
 function linesOf(command: Command, everywhere: ReadonlySet<string>, ofMigrate: ReadonlySet<string>): readonly string[] {
-  const first = new Map<string, string>([...ofMigrate].map((text) => [text, "for migrate"]));
+  // The last explanation of each option, to which "as above" refers.
+  const explained = new Map<string, string>();
   const lines = leavesOf(command, currentName(command.name())).flatMap(({ path, command: leaf }): readonly Line[] => {
     const head = { left: `trunkline ${path}${argumentsOf(leaf)}`, right: leaf.description() };
     const options = optionsOf(leaf, everywhere);
     if (options.length > 0 && isDeepStrictEqual(options.map(textOf), [...ofMigrate]))
       return [{ ...head, right: "the same as migrate" }];
-    // One line names the options that this section has explained, and one a series of the options of migrate.
-    const earlierOf = (option: Option): string => first.get(textOf(option)) ?? "";
+    // Options that this section has explained share one line. So do three or more options of migrate.
+    const earlierOf = (option: Option): string => {
+      if (ofMigrate.has(textOf(option))) return "for migrate";
+      return explained.get(nameOf(option)) === textOf(option) ? "above" : "";
+    };
     const shared = [...new Set(options.map(earlierOf))]
       .map((earlier) => ({ earlier, same: options.filter((option) => earlierOf(option) === earlier) }))
       .filter(({ earlier, same }) => earlier === "above" || (earlier !== "" && same.length > 2));
     const own = options.filter((option) => !shared.some(({ same }) => same.includes(option)));
-    for (const option of own) if (!first.has(textOf(option))) first.set(textOf(option), "above");
+    for (const option of own) explained.set(nameOf(option), textOf(option));
     return [
       head,
       ...own.map((option) => ({ left: `  ${option.flags}`, right: meaningOf(option) })),
