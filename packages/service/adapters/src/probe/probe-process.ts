@@ -48,7 +48,8 @@ export class EchoProcess {
       this.#child.once("error", () => {
         resolve();
       });
-      this.#child.once("exit", () => {
+      // At the event "exit", the last figures can still be in the pipe.
+      this.#child.once("close", () => {
         resolve();
       });
     });
@@ -98,7 +99,10 @@ export class EchoProcess {
 
   async stop(): Promise<EchoFigures> {
     this.#writeLine("stop");
-    const late = setTimeout(() => this.#child.kill("SIGKILL"), limits.probeStopMs);
+    const late = setTimeout(() => {
+      this.#child.kill("SIGKILL");
+      this.#child.stdout?.destroy();
+    }, limits.probeStopMs);
     await this.#ended;
     clearTimeout(late);
     return this.#figures;
