@@ -3,7 +3,8 @@ import { checkMove, checkStart } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { deferred } from "@trunkline/ports";
 import { withKnowledge } from "../../knowledge/knowledge.ts";
 import { holdBlocks, liftBlocks } from "../../moves/hold-blocks.ts";
 import { followAddresses } from "../../moves/verify/guest-addresses.ts";
@@ -104,6 +105,31 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     expect(await lostFrames(hosts.world, facts, nics, never)).toEqual([
       { nic: guestMac, vlan: 40, workedBefore: true },
     ]);
+  });
+
+  test.for([
+    ["are announced for an address that the bridge forgets during the copy", false],
+    ["are not announced for an address that another machine takes during the copy", true],
+  ] as const)("%s", async ([, isTaken]) => {
+    const hosts = new BridgedHosts();
+    const inner = "02:00:00:00:00:36";
+    await hosts.send("guest", { mac: inner });
+    const [resumed, readAgain] = [new AbortController(), deferred<void>()];
+    const sleep = vi
+      .fn<() => Promise<void>>()
+      .mockImplementationOnce(async () => {
+        on("h1", `bridge fdb del ${inner} dev vnet0 master`);
+        if (isTaken) await hosts.send("client", { mac: inner });
+      })
+      .mockImplementation(async () => {
+        resumed.abort();
+        readAgain.resolve();
+      });
+    const world = { ...hosts.world, clock: { ...hosts.world.clock, sleep } };
+    const [nic] = followAddresses(world, request, await hosts.facts(), resumed.signal);
+    await readAgain.promise;
+    await nic?.announce(request, never);
+    await expect.poll(() => on("sw", `bridge fdb get ${inner} br br0`).split(" ")[2]).toBe(isTaken ? "client" : "h2");
   });
 
   test("are judged on a host with 500 bridges and 200 taps as on a small one", async () => {

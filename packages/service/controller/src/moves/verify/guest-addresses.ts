@@ -145,9 +145,13 @@ export class NicAddresses {
 
   async #readTable(signal: AbortSignal): Promise<void> {
     const [source] = this.ends;
-    const learned = (await macTableOf(this.#world, source, signal)).filter(({ port }) => port === source.nic.port);
+    const table = await macTableOf(this.#world, source, signal);
+    const learned = table.filter(({ port }) => port === source.nic.port);
     // The port has no entries after libvirt has removed it.
-    if (learned.length > 0) this.#learned = learned;
+    if (learned.length === 0) return;
+    // Switches may keep an address for longer than the bridge, which forgets it in seconds after a spanning tree change.
+    const listed = new Set(table.map(({ mac, vlan }) => `${mac} ${vlan}`));
+    this.#learned = [...learned, ...this.#learned.filter(({ mac, vlan }) => !listed.has(`${mac} ${vlan}`))];
   }
 }
 
