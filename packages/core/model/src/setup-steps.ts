@@ -45,7 +45,7 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
   const pause = {
     title: "Pause",
     ...badVerdict(`paused by ${pausedBy}`),
-    ...way("Open", "/", "trunkline automation resume"),
+    ...way("Show the overview", "/", "trunkline automation resume"),
   };
   const traffic = {
     title: "Measured traffic",
@@ -88,7 +88,8 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
 function checked(facts: SetupFacts, subject: ClusterVerdict["subject"], page: string, command: string): AutomationStep {
   const { state, summary, isOff, isCritical, warning } =
     facts.verdicts.find((one) => one.subject === subject) ?? notChecked("no result yet");
-  return { title: verdictSubjects[subject], state, summary, isOff, isCritical, warning, ...way("Open", page, command) };
+  const title = verdictSubjects[subject];
+  return { title, state, summary, isOff, isCritical, warning, ...way(`Check ${title.toLowerCase()}`, page, command) };
 }
 
 function automatic({ modes }: SetupFacts, title: string, group: keyof typeof modes, page: string): AutomationStep {

@@ -57,6 +57,11 @@ it("names only the VLAN that is missing", () => {
   });
 });
 
+it("does not call a bridge missing if its packets are lost", () => {
+  const networks = [{ name: "br-vm", mac: "mac" }];
+  expect(factsOf([check("vlan-heard", "block", "no packet")], { networks })[0].figure).toBe("br-vm unreachable");
+});
+
 it("a failed verification overrides the checks", () => {
   expect(factsOf([heard], {}, false)[0].severity).toBe("block");
 });

@@ -128,8 +128,11 @@ function vlanOf({ target, checks, network, reached }: Judged): Answer {
   if (worst?.severity === "unknown") return unknown(worst.message, worst.fix ?? steps.switches);
   if (worst !== undefined) {
     const { severity, rule } = worst;
-    const fault = severity === "warn" ? "at risk" : propertiesOf(rule).answers === "vlan" ? "missing" : "blocked";
-    return { severity, figure: `${listText(namedIn([worst])) || "network"} ${fault}`, detail: faultOf(worst) };
+    const names = listText(namedIn([worst])) || "network";
+    // An untagged network has the name of its bridge, and the bridge itself is not missing.
+    const gap = /^(?:VLAN |network$)/.test(names) ? "missing" : "unreachable";
+    const fault = severity === "warn" ? "at risk" : propertiesOf(rule).answers === "vlan" ? gap : "blocked";
+    return { severity, figure: `${names} ${fault}`, detail: faultOf(worst) };
   }
   if (networks?.length === 0) return { severity: "pass", figure: "not needed", detail: "the VM has no connected NIC" };
   const proofs = answers("vlan", checks);

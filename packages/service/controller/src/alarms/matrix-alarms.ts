@@ -32,7 +32,7 @@ export function matrixAlarms(matrix: NetworkMatrix | undefined, others: readonly
       .join("; ");
     return why === ""
       ? []
-      : [{ ...warning("host-not-ready", host), title: `some VMs could not run on ${host}`, why, since: null, host }];
+      : [{ ...warning("host-not-ready", host), title: `some VMs cannot migrate to ${host}`, why, since: null, host }];
   });
   return [...missing, ...notReady];
 }
@@ -47,7 +47,7 @@ function gapAlarm(host: HostName, gaps: readonly Gap[]): readonly Untitled[] {
       ? `no VM can migrate to ${host}`
       : cutOff.length > 0
         ? `${listText(cutOff)} on ${host} may be cut off`
-        : `${listText(vms)} could not run on ${host}`;
+        : `${listText(vms)} cannot migrate to ${host}`;
   const isOne = more.length === 0;
   return [
     {

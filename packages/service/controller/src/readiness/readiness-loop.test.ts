@@ -96,7 +96,7 @@ async function play(size: Parameters<typeof stageOf>[0], story: (stage: Stage) =
 }
 
 test.each([
-  ["h3", 100, "warning", "vm100 could not run on h3"],
+  ["h3", 100, "warning", "vm100 cannot migrate to h3"],
   ["h1", 100, "critical", "vm100 on h1 may be cut off"],
   ["h3", 20, "warning", "no VM can migrate to h3"],
 ])("%s loses VLAN %i: an alarm begins and ends", async (host, vlan, severity, effect) => {
@@ -105,7 +105,11 @@ test.each([
     lack(host, vlan);
     await minutes(4);
     expect(await alarms()).toMatchObject([
-      { host, severity, why: expect.stringMatching(`^${effect}: .* Fix: `) as string },
+      {
+        host,
+        severity,
+        why: expect.stringMatching(`^${effect}: .*between ${host} and \\d other hosts.* Fix: `) as string,
+      },
     ]);
     expect(await verdict()).toBe("bad");
     lack(host);

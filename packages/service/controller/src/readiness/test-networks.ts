@@ -74,7 +74,7 @@ function outcomeOf(
   const isCertain = main.length > 1;
   const group = groups.find((hosts) => hosts.includes(host))?.[0];
   const others = main.filter((other) => other !== host);
-  const between = `between ${host} and ${others.length > 2 ? `${others.length} other hosts` : listText(others)}`;
+  const between = `between ${host} and ${others.length > 1 ? `${others.length} other hosts` : listText(others)}`;
   if (missing.includes(host)) {
     const message = `test frames do not pass ${between}`;
     // Guests that tag all their frames need no untagged network.
