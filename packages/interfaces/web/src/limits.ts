@@ -22,7 +22,7 @@ export const limits = {
   /** Restart plans that are read at once in larger clusters, where each takes seconds. */
   plansPerRequest: 5,
   /** Maximum number of hosts that are checked as targets immediately. Others are checked on request. */
-  checkedTargets: 6,
+  checkedTargets: 5,
   /** Largest cluster whose hosts are checked for updates when the page opens. Each check downloads package lists. */
   hostsCheckedForUpdates: 50,
   replayMigrations: 200,
@@ -57,6 +57,10 @@ export const limits = {
   vmsOnMap: 1_000,
   /** If the summary of the map has more hosts than this, it draws them small and without their VMs. */
   hostsWithVms: 6,
+  /** The same for the other layers. The figures of a host's links then stand on the host. */
+  hostsWithLinks: 12,
+  /** The Overview lists further alarms on request. */
+  alarmsShown: 5,
   networksOnMap: 4,
   /** Flows of one trombone whose paths are drawn. */
   flowsOnMap: 20,

@@ -6,7 +6,7 @@ import { cursorOf, eventCursor, placeOf } from "../cursors.ts";
 
 /** These groups contain no secrets and no files of the controller, so viewers may read them. */
 const clusterSettings =
-  /^(?:balance|power|failover|network|storage|pools)\.|^alarms\.(?:host\w+Ratio|holdMs)$|^updates\.(?:hours|timeZone)$/;
+  /^(?:balance|power|failover|network|storage|pools|migration)\.|^alarms\.(?:host\w+Ratio|holdMs)$|^updates\.(?:hours|timeZone)$/;
 
 export function serviceHandlers(context: HandlerContext): HandlersOf<"service" | "events"> {
   const { about, configuration = [], settings, readiness, metrics, document, hub } = context;

@@ -3,6 +3,7 @@ import { Button } from "@patternfly/react-core";
 import type { ReactNode } from "react";
 import { useNavigate } from "react-router";
 import { ActButton } from "../controls/act-button.tsx";
+import { BriefText } from "../controls/brief.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 import { useAct } from "../data/use-act.ts";
@@ -20,19 +21,24 @@ const severities = {
   warning: { status: "warning", text: "Warning" },
 } as const;
 
-const pageOf = ({ id, kind, move, vm, host }: Alarm): string => {
-  if (kind === "move-failed" && move !== undefined) return `/moves/${move}`;
-  if (kind === "update-paused" || kind === "update-failed") return "/updates";
-  if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
-  if (kind === "network-missing") return "/fabric";
-  if (kind === "storage-filling") return "/storage";
-  if (kind === "notification-failed") return "/settings?show=alarms";
-  if (vm !== undefined) return `/vms/${vm}`;
+/** A longer reason or command is folded, so that one alarm does not push the others off the screen. */
+const openChars = 240;
+
+const pageOf = ({ id, kind, move, vm, host }: Alarm): readonly [address: string, subject: string] => {
+  if (kind === "move-failed" && move !== undefined) return [`/moves/${move}`, "migration"];
+  if (kind === "update-paused" || kind === "update-failed") return ["/updates", "updates"];
+  if (kind === "failover-reserve" || kind === "failover-unprotected") return ["/high-availability", "failover"];
+  if (kind === "network-missing") return ["/fabric", "network checks"];
+  if (kind === "storage-filling") return ["/storage", "storage"];
+  if (kind === "notification-failed") return ["/settings?show=alarms", "receivers"];
+  if (vm !== undefined) return [`/vms/${vm}`, "VM"];
   if (host !== undefined)
-    return `/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`;
-  if (id.startsWith("name-unmatched:setting failover.")) return "/high-availability";
-  if (id.startsWith("name-unmatched:pool ")) return "/cluster";
-  return kind === "rule-broken" || id.startsWith("name-unmatched:rule ") ? "/rules" : "/fabric";
+    return [`/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`, host];
+  if (id.startsWith("name-unmatched:setting failover.")) return ["/high-availability", "failover"];
+  if (id.startsWith("name-unmatched:pool ")) return ["/cluster", "resource pools"];
+  return kind === "rule-broken" || id.startsWith("name-unmatched:rule ")
+    ? ["/rules", "rules"]
+    : ["/fabric", "network checks"];
 };
 
 export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
@@ -55,13 +61,20 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
 
 /** @param title replaces the link to the alarm's page, which then follows as its action. */
 export function AlarmItem({ alarm, title }: { readonly alarm: Incident; readonly title?: ReactNode }) {
+  const [address, subject] = pageOf(alarm);
   const [why = "", ...fix] = alarm.why.split(". Fix: ");
   return (
     <li data-severity={alarm.severity}>
       <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
-      {title ?? <ScreenLink to={pageOf(alarm)}>{sentence(alarm.title)}</ScreenLink>}
+      {title ?? <ScreenLink to={address}>{sentence(alarm.title)}</ScreenLink>}
       <span className="tl-subtle">
-        {alarm.hasFix === true ? "Trunkline can fix this." : sentence(why)}
+        {alarm.hasFix === true ? (
+          "Trunkline can fix this."
+        ) : why.length > openChars ? (
+          <BriefText text={why} />
+        ) : (
+          sentence(why)
+        )}
         {alarm.since !== null && (
           <>
             {" "}
@@ -74,7 +87,7 @@ export function AlarmItem({ alarm, title }: { readonly alarm: Incident; readonly
         {alarm.hasFix === true ? (
           <FixButton alarm={alarm} />
         ) : (
-          title !== undefined && <ScreenLink to={pageOf(alarm)}>Open</ScreenLink>
+          title !== undefined && <ScreenLink to={address}>Show {subject}</ScreenLink>
         )}
         <Acknowledgement alarm={alarm} />
       </span>
@@ -93,7 +106,7 @@ function Fix({ text }: { readonly text: string }) {
   return commands.map(({ where, command }) => (
     <div key={`${where} ${command}`}>
       <strong>{`Fix ${where}`.trim()}:</strong>
-      <CodeLine text={command} label="Copy the fix" isOpen />
+      <CodeLine text={command} label="Copy the fix" isOpen={command.length <= openChars} />
     </div>
   ));
 }

@@ -26,7 +26,7 @@ await using browser = await startBrowser();
 await portsCounted();
 /** Addresses that show a form with data instead of an empty form. */
 const filled: Readonly<Record<string, string>> = {
-  migrate: "/migrate?vm=web-02",
+  migrate: "/migrate?vm=web-02&target=edsger",
   simulator: "/simulator?seeds=3&faults=some",
 };
 /** The manual has no picture of these screens, because the simulated cluster leaves them almost empty. */
@@ -46,7 +46,8 @@ for (const { name, address, open: openDialog } of places) {
   await page.goto(address);
   await settled(page);
   await openDialog?.(page);
-  if (name === "overview" || name === "migrate") await page.locator(".tl-labels").first().waitFor();
+  if (["overview", "migrate", "maintenance", "recommendations"].includes(name))
+    await page.locator(".tl-labels").first().waitFor();
   if (address.startsWith("/migrate?vm="))
     await page.getByRole("button", { name: /^Migrate to /, disabled: false }).waitFor();
   if (address.startsWith("/simulator")) {

@@ -49,7 +49,7 @@ test("the menu of a row opens actions of its VM, and several VMs can be migrated
   for (const name of ["web-01", "web-02"]) await page.getByLabel(`Select ${name}`).check();
   await page.getByRole("button", { name: "Migrate 2 VMs" }).click();
   await page.getByLabel("Target", { exact: true }).selectOption("edsger");
-  await page.getByText(/^trunkline batch run \S+=edsger \S+=edsger$/).waitFor();
+  await page.getByText(/^trunkline migrate \S+ \S+ --to edsger$/).waitFor();
   const plan = page.getByRole("table", { name: "Planned migrations" });
   await plan.getByRole("cell", { name: "edsger" }).first().waitFor();
   await expectAccessible(page);

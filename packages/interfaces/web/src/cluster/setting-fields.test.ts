@@ -12,6 +12,7 @@ test("ratios are shown in percent and times in minutes, and are stored unchanged
   expect(roundTrip("power.lowRatio", 0.57)).toEqual(["57", 0.57]);
   expect(roundTrip("power.lowRatio", 0.07)).toEqual(["7", 0.07]);
   expect(roundTrip("power.sleepWindowMs", 2_400_000)).toEqual(["40", 2_400_000]);
+  expect(roundTrip("power.sleepWindowMs", 10_000)[0]).toBe("0.167");
   expect(roundTrip("power.minHosts", 3)).toEqual(["3", 3]);
 });
 

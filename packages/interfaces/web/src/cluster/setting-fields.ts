@@ -7,7 +7,7 @@ export type SettingValue = Setting["value"];
 export interface FieldSpec {
   readonly label: string;
   readonly help?: string;
-  readonly unit?: "%" | "min" | "per day" | "hosts" | "migrations";
+  readonly unit?: "%" | "ms" | "min" | "per day" | "hosts" | "migrations";
   readonly choices?: Readonly<Record<string, string>>;
   /** Entries of a list. Default: texts. */
   readonly of?: "vms";
@@ -34,7 +34,7 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     label: "Balancing hours",
     help: "Such as mon-fri 19:00-07:00. Empty: always. Rules apply at all times.",
   },
-  "balance.timeZone": { label: "Zone of the balancing hours" },
+  "balance.timeZone": { label: "Time zone", help: "Such as Europe/Vienna" },
   "balance.spreadMemory": { label: "Spread memory evenly", help: "Otherwise, only nearly full hosts are relieved." },
   "balance.memoryOvercommit": {
     label: "Assignable memory",
@@ -45,11 +45,21 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     label: "Encrypt migrations",
     choices: { off: "Off", opportunistic: "If both hosts can", required: "Required" },
   },
+  "migration.connections": {
+    label: "Connections per migration",
+    help: "0: several only where this is safe. Before QEMU 11.0, a VM can crash if a migration with several fails.",
+  },
+  "migration.maxDowntimeMs": { label: "Longest pause", unit: "ms", help: "0: 300 ms, and more between distant hosts" },
+  "migration.concurrent": {
+    label: "Concurrent per host",
+    unit: "migrations",
+    help: "0: two to eight, depending on the link and the load",
+  },
   "alarms.hostCpuRatio": { label: "Host CPU above", unit: "%", help: "On average for five minutes" },
   "alarms.hostMemoryRatio": { label: "Host memory above", unit: "%", help: "On average for five minutes" },
   "alarms.holdMs": { label: "Notify after", unit: "min", help: "Shorter alarms appear only in the history." },
   "updates.hours": { label: "Update hours", help: "Such as: sat 02:00-06:00. Empty: at any time" },
-  "updates.timeZone": { label: "Zone of these hours", help: "Such as Europe/Vienna" },
+  "updates.timeZone": { label: "Time zone", help: "Such as Europe/Vienna" },
   "storage.automation": {
     label: "Disks of full pools",
     choices: { manual: "Recommend moves", automatic: "Move automatically" },
@@ -105,8 +115,8 @@ const factors: Partial<Readonly<Record<NonNullable<FieldSpec["unit"]>, number>>>
 
 const factorOf = ({ unit }: FieldSpec): number => (unit === undefined ? 1 : (factors[unit] ?? 1));
 
-/** Converts a number to the unit of the field, without errors of binary fractions such as 7.000000000000001. */
-export const shownNumber = (value: number, spec: FieldSpec): number => rounded(value * factorOf(spec));
+/** Converts a number to the unit of the field, with at most three decimals. */
+export const shownNumber = (value: number, spec: FieldSpec): number => Number((value * factorOf(spec)).toFixed(3));
 
 const storedNumber = (shown: number, spec: FieldSpec): number => rounded(shown / factorOf(spec));
 

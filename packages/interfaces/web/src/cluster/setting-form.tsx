@@ -17,7 +17,13 @@ const specOf = (path: string): FieldSpec => fieldSpecs[path] ?? { label: path };
 
 const yesOrNo: Readonly<Record<string, string>> = { true: "Yes", false: "No" };
 
-export function SettingForm({ settings }: { readonly settings: readonly Setting[] }) {
+interface SettingFormProps {
+  readonly settings: readonly Setting[];
+  /** For a form with one field: further settings that get its value. */
+  readonly linked?: readonly Setting[];
+}
+
+export function SettingForm({ settings, linked = [] }: SettingFormProps) {
   const [drafts, setDrafts] = useState<Drafts>({});
   const [problems, setProblems] = useState<Readonly<Record<string, string>>>({});
   const change = useAct("service.set");
@@ -29,7 +35,7 @@ export function SettingForm({ settings }: { readonly settings: readonly Setting[
     const without = <T,>(record: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
       Object.fromEntries(Object.entries(record).filter(([key]) => key !== path));
     try {
-      await change.mutateAsync({ body: { path, value } });
+      for (const one of [setting, ...linked]) await change.mutateAsync({ body: { path: one.path, value } });
       setDrafts(without);
       setProblems(without);
       return true;
@@ -95,7 +101,9 @@ function Field({ setting, draft, problem, why, edit, reset }: FieldProps) {
   const range = rangeText(setting);
   // The message of the service uses the unit of the configuration file.
   const explained = problem !== undefined && range !== undefined ? `Enter a number from ${range}` : problem;
-  const help = explained ?? (typeof draft === "string" ? (range ?? spec.help) : spec.help);
+  const help =
+    explained ??
+    (typeof draft === "string" ? [range ?? [], spec.help ?? []].flat().join(". ") || undefined : spec.help);
   return (
     <div className="tl-fields__field">
       <label htmlFor={id}>{spec.label}</label>
@@ -155,7 +163,7 @@ function Control({ id, setting: { path, choices, usual }, draft, isDisabled, des
     return spec.of === "vms" ? (
       <VmPicker {...props} placeholder="None" />
     ) : (
-      <NamePicker {...props} hasSpaces placeholder="None" />
+      <NamePicker {...props} hasSpaces placeholder={path.endsWith(".hours") ? "Always" : "None"} />
     );
   }
   const labels = typeof usual === "boolean" ? yesOrNo : spec.choices;

@@ -21,7 +21,7 @@ export function SearchButton() {
     <>
       <button type="button" className="tl-search" onClick={open}>
         <SearchIcon />
-        <span>Search VMs, hosts, addresses, commands</span>
+        <span>Search or run a command</span>
         <Keys keys={paletteKeys} />
       </button>
       {isOpen && (

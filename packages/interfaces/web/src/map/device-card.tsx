@@ -3,14 +3,19 @@ import type { Node, NodeProps } from "@xyflow/react";
 import { memo, useContext } from "react";
 import type { DragEvent } from "react";
 import { useNavigate } from "react-router";
+import { linkId } from "@trunkline/fabric";
 import { useMay } from "../session/session.ts";
 import { powerTexts } from "../show/power-text.ts";
-import { percent } from "../show/units.ts";
+import { megabits, percent } from "../show/units.ts";
 import type { Placed } from "./layout.ts";
 import { selectEnd, useMapView, useLayerMarks } from "./map-view.ts";
 import { useAlarmsOf } from "../alarms/active-alarms.tsx";
 import { hostSummary } from "./host-summary.ts";
 import { useTopology } from "./topology-data.ts";
+import type { TopologyData } from "./topology-data.ts";
+import { markTexts } from "./layers.ts";
+import type { LayerMarks } from "./layers.ts";
+import { shortTexts } from "./link-edge.tsx";
 import { bandOf } from "../controls/load-bar.tsx";
 import { EmphasisContext } from "./highlight-layer.tsx";
 
@@ -52,18 +57,45 @@ function dropOn(host: string, onVm: (vm: string) => void): DropProps {
 
 export type DeviceNode = Node<{ readonly placed: Placed }, "device">;
 
-const chipsShown = 8;
+/** Three VMs with names of this length fit in one row of a host. */
+const shortName = 8;
+
+/** Shrinks a long name, because names of hosts and VMs often differ only at their end. @param width in pixels. */
+const fitted = (text: string, width: number) => ({ fontSize: `clamp(0.65em, ${(1.7 * width) / text.length}px, 1em)` });
+
+/** A small host has no links of its own on the map, so it states their load or their marks. */
+function uplinkNote({ index, links, isSummary }: TopologyData, host: string, marks?: LayerMarks): string | undefined {
+  const own = index.linksOf(host).flatMap(({ link }) => links.get(linkId(link)) ?? []);
+  if (own.some(({ isUp }) => !isUp)) return "Link down";
+  if (isSummary) return undefined;
+  if (marks !== undefined) {
+    const found = own.flatMap(({ id }) => marks.links.get(id) ?? []);
+    const mark = found.find((one) => one === "half" || one === "unknown");
+    const [text] = (mark === undefined ? found : [mark]).map((one) => shortTexts[one] ?? markTexts[one]);
+    return mark === undefined ? (marks.devices.get(host) ?? text) : text;
+  }
+  const [busiest] = own
+    .flatMap(({ aToB, bToA }) => [aToB, bToA])
+    .toSorted((one, other) => (other.ratio ?? 0) - (one.ratio ?? 0) || (other.bps ?? 0) - (one.bps ?? 0));
+  return busiest && (busiest.ratio === null ? megabits(busiest.bps) : `Uplink ${percent(busiest.ratio)}`);
+}
 
 export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodeProps<DeviceNode>) {
-  const { index, hosts, vmsOf, past, drawing, isSummary } = useTopology();
+  const topology = useTopology();
+  const { index, hosts, vmsOf, past, drawing, isSummary } = topology;
   const { highlights, selected = [] } = useContext(EmphasisContext);
-  const emphasis = highlights.find(({ devices }) => devices?.includes(placed.name))?.kind;
+  const { kind: emphasis, isWarning } = highlights.find(({ devices }) => devices?.includes(placed.name)) ?? {};
   const texts = drawing.texts.get(placed.name);
   const { get, set, layer } = useMapView();
   const navigate = useNavigate();
   const mayMove = useMay("operator");
-  const note = useLayerMarks()?.devices.get(placed.name);
+  const marks = useLayerMarks();
   const host = hosts.get(placed.name);
+  const note =
+    drawing.isDense && host?.reach.kind === "up"
+      ? uplinkNote(topology, placed.name, marks)
+      : marks?.devices.get(placed.name);
+  const title = texts?.title ?? placed.name;
   const kind =
     emphasis === "trombone" ? "active gateway" : (texts?.note ?? index.device(placed.name)?.kind ?? "device");
   const alarms = useAlarmsOf(placed.name);
@@ -82,6 +114,7 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
         data-device={placed.name}
         data-tier={placed.tier}
         data-kind={emphasis}
+        data-warning={isWarning === true && !isCritical}
         data-selected={selected.includes(placed.name)}
         title={summary && `${placed.name}: ${summary.text}`}
         data-trouble={past === undefined && (summary?.hasProblem === true || isCritical) ? "yes" : undefined}
@@ -96,19 +129,21 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
           : dropOn(placed.name, (vm) => void navigate(moveTo(vm, placed.name))))}
       >
         <span className="tl-device__head">
-          <strong>{texts?.title ?? placed.name}</strong>
-          <span className="tl-subtle" title={texts?.note}>
+          <strong style={fitted(title, placed.width - 24)}>{title}</strong>
+          <span className="tl-subtle" title={note ?? texts?.note}>
             {note ?? status ?? (summary === undefined && kind)}
           </span>
         </span>
         {summary !== undefined && (
           <>
-            {past === undefined && host?.reach.kind === "up" && !(drawing.isDense && status !== undefined) && (
-              <span className="tl-device__bars">
-                <Strip name="CPU" ratio={summary.cpuRatio} />
-                <Strip name="RAM" ratio={summary.memoryRatio} />
-              </span>
-            )}
+            {past === undefined &&
+              host?.reach.kind === "up" &&
+              !(drawing.isDense && (note ?? status) !== undefined) && (
+                <span className="tl-device__bars">
+                  <Strip name="CPU" ratio={summary.cpuRatio} />
+                  <Strip name="RAM" ratio={summary.memoryRatio} />
+                </span>
+              )}
             {!drawing.isDense && <Chips host={placed.name} />}
           </>
         )}
@@ -124,7 +159,7 @@ function Strip({ name, ratio }: { readonly name: string; readonly ratio: number 
   return (
     <span className="tl-strip" data-band={bandOf(ratio ?? 0)}>
       <span className="tl-number">
-        {name} {percent(ratio)}
+        {name} {ratio === null ? "no data yet" : percent(ratio)}
       </span>
       <progress max={1} aria-hidden="true" value={ratio ?? 0} />
     </span>
@@ -140,10 +175,12 @@ function Chips({ host }: { readonly host: string }) {
   if (hasMoreVms) return null;
   const moving = new Set(moves.filter(({ state }) => state.phase !== "queued").map(({ request }) => request.vm));
   const rank = ({ name }: { readonly name: string }): number => Number(kindOf(name) === undefined);
+  const isWide = vms.some(({ name }) => name.length > shortName);
+  const chipsShown = isWide ? 6 : 8;
   const shown =
     vms.length > chipsShown ? vms.toSorted((one, other) => rank(one) - rank(other)).slice(0, chipsShown - 1) : vms;
   return (
-    <span className="tl-chips">
+    <span className="tl-chips" data-wide={isWide}>
       {shown.map((vm) => (
         <span
           key={vm.id}
@@ -156,7 +193,7 @@ function Chips({ host }: { readonly host: string }) {
             ? { draggable: true, onDragStart: carry(vm.id, host) }
             : {})}
         >
-          {vm.name}
+          <span style={fitted(vm.name, 90)}>{vm.name}</span>
         </span>
       ))}
       {vms.length > shown.length && <span className="tl-chip">+{vms.length - shown.length}</span>}

@@ -68,7 +68,7 @@ export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined,
     ),
   ].filter(({ a, b }) => names.has(a.device) && names.has(b.device));
   const isLarge = hosts.size > limits.hostsWithVms;
-  const isDense = isSummary && (isLarge || isNarrow);
+  const isDense = isSummary ? isLarge || isNarrow : hosts.size > limits.hostsWithLinks;
   // In a column, links pass behind other devices. A few small hosts fit side by side even on a phone.
   const isColumn = isNarrow && hosts.size <= limits.hostsZoomedOut && (isLarge || !isSummary);
   return {

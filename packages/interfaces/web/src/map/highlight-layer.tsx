@@ -1,12 +1,13 @@
 /** Draws the highlights: bands on links, curves between hosts, and labels that keep a readable size. */
 import { ViewportPortal, useStore } from "@xyflow/react";
 import { createContext, useContext } from "react";
+import type { CSSProperties } from "react";
 import { grouped } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { pointOn } from "./geometry.ts";
 import type { Line, Point } from "./geometry.ts";
 import type { Highlight } from "./highlights.ts";
-import { centre } from "./layout.ts";
+import { boundsOf, centre } from "./layout.ts";
 import type { Box } from "./layout.ts";
 import { useTopology } from "./topology-data.ts";
 
@@ -51,16 +52,12 @@ const moreText = (count: number): string => (count === 0 ? "" : `\nand ${count} 
 interface BandProps {
   readonly kind: Highlight["kind"];
   readonly d: string;
-  readonly arrows?: readonly string[];
 }
 
-const Band = ({ kind, d, arrows = [] }: BandProps) => (
+const Band = ({ kind, d }: BandProps) => (
   <g data-kind={kind}>
     <path d={d} />
     <path d={d} />
-    {[...new Set(arrows)].map((transform) => (
-      <polygon key={transform} points="-9,-13 14,0 -9,13" transform={transform} />
-    ))}
   </g>
 );
 
@@ -122,21 +119,28 @@ export function HighlightLayer({ lines, places }: LayerProps) {
       const isForward = figures.has(link) ? figures.get(link)?.a === from : hosts.has(from);
       return line === undefined ? [] : arrowOn(isForward ? line : { from: line.to, to: line.from });
     });
+  const arrows = new Map(highlights.flatMap((one) => arrowsOf(one).map((arrow) => [arrow, one.kind] as const)));
   const hasCurves = highlights.some(({ links, ends }) => ends !== undefined && !links.some((link) => lines.has(link)));
-  const labels = highlights.flatMap(({ kind, label }) => {
+  const labels = highlights.flatMap(({ kind, isWarning, label }) => {
     if (label === undefined) return [];
     const { a = "", b = "" } = figures.get(label.link ?? "") ?? {};
     // The links of a host are too close together for labels, so these stand below its rack.
     const host = [a, b].find((device) => hosts.has(device));
     const [line, box] = [lines.get(label.link ?? ""), places.get(host ?? label.device)];
-    const text = label.lines.join("\n");
-    if (line !== undefined && host === undefined) return [{ kind, text, ...beside(line) }];
+    const look = { kind, isWarning, text: label.lines.join("\n") };
+    if (line !== undefined && host === undefined) return [{ ...look, ...beside(line) }];
     if (box === undefined) return [];
     const rack = drawing.layout.racks.find((one) => one.hosts.includes(host ?? label.device));
     const at = { x: centre(box).x, y: bottomOf(rack ?? box).y + (hasCurves ? lift : 0) };
     // On a phone, the switch of the next rack is in that place.
     const isTaken = drawing.layout.racks.some(({ x, y, width }) => y > at.y && x < at.x && at.x < x + width);
-    return [isTaken ? { kind, text, side: "above", at: { ...at, y: box.y } } : { kind, text, side: "below", at }];
+    return [isTaken ? { ...look, side: "above", at: { ...at, y: box.y } } : { ...look, side: "below", at }];
+  });
+  const bounds = boundsOf(drawing.layout);
+  /** Distances to the edges of the drawing, which keep a label inside. */
+  const roomAt = (x = 0): CSSProperties & Record<`--${string}`, string> => ({
+    "--tl-left": `${(bounds.x - x) / scale}px`,
+    "--tl-right": `${(bounds.x + bounds.width - x) / scale}px`,
   });
   return (
     <ViewportPortal>
@@ -144,14 +148,17 @@ export function HighlightLayer({ lines, places }: LayerProps) {
         {kinds.map((kind) => {
           const own = highlights.filter((one) => one.kind === kind);
           const d = [...new Set(own.flatMap(pathsOf))].join("");
-          return d !== "" && <Band key={kind} kind={kind} d={d} arrows={own.flatMap(arrowsOf)} />;
+          return d !== "" && <Band key={kind} kind={kind} d={d} />;
         })}
+        {[...arrows].map(([transform, kind]) => (
+          <polygon key={transform} data-kind={kind} points="-13,-13 18,0 -13,13 -5,0" transform={transform} />
+        ))}
       </svg>
       {[...grouped(labels, ({ at }) => `translate(${at.x}px, ${at.y}px)`)].map(([place, own]) => (
         <div key={place} className="tl-labels" style={{ transform: `${place} scale(${scale})` }}>
-          <div data-side={own[0]?.side}>
-            {own.slice(0, most).map(({ kind, text }, at) => (
-              <span key={`${at} ${kind}`} data-kind={kind}>
+          <div data-side={own[0]?.side} style={roomAt(own[0]?.at.x)}>
+            {own.slice(0, most).map(({ kind, isWarning, text }, at) => (
+              <span key={`${at} ${kind}`} data-kind={kind} data-warning={isWarning}>
                 {text}
                 {at === most - 1 && moreText(own.slice(most).filter((hidden) => hidden.kind === kind).length)}
               </span>

@@ -2,15 +2,17 @@
 import { busyLinks, flowPath, linkId, memoryPath, possibleCrossings } from "@trunkline/fabric";
 import type { FabricIndex, Flow, Placement, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { migrationNetworkId } from "@trunkline/migration";
-import { grouped, rateText } from "@trunkline/model";
+import { grouped, listText, rateText } from "@trunkline/model";
 import type { NetworkMatrix } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { lackingPorts } from "../network/vlan-carriage.ts";
-import { percent } from "../show/units.ts";
+import { percent, plural } from "../show/units.ts";
 import { networkLink, segmentOf } from "./drawing.ts";
 
 export interface Highlight {
   readonly kind: "missing" | "trombone" | "copy" | "flow" | "full";
+  /** A missing network cuts off no VM. Its label and its host then have the colour of its alarm, a warning. */
+  readonly isWarning?: boolean;
   readonly links: readonly string[];
   /** Arrows on the links, pointing away from the sender. */
   readonly arrows?: readonly { readonly link: string; readonly from: string }[];
@@ -24,18 +26,25 @@ export interface Highlight {
 
 export function missingNetworks(index: FabricIndex, matrix: NetworkMatrix | undefined): readonly Highlight[] {
   return (matrix?.networks ?? []).flatMap((network) => {
-    const hosts = network.cells
-      .filter(({ state, vms }) => state === "missing" && vms.length > 0)
-      .map(({ host }) => host);
-    const segment = hosts.length === 0 ? undefined : segmentOf(index, network);
+    const cells = network.cells.filter(({ state, vms }) => state === "missing" && vms.length > 0);
+    const segment = cells.length === 0 ? undefined : segmentOf(index, network);
     const ports = segment === undefined ? new Map<string, string>() : lackingPorts(index, segment);
-    return hosts.map((host): Highlight => {
+    return cells.map(({ host, cutOff = [] }): Highlight => {
       const own = linksOfHost(index, host);
       const faulty = own.filter((link) => ports.has(link));
       const port = ports.get(faulty[0] ?? "");
-      const lines = [`${network.label} missing`, port === undefined ? `on ${host}` : `on port ${port}`];
+      const lines =
+        port === undefined
+          ? [network.label, `does not reach ${host}`]
+          : [`${network.label} missing`, `on port ${port}`];
       const links = [...(faulty.length > 0 ? faulty : own), networkLink(network, host)];
-      return { kind: "missing", links, label: { lines, device: host }, devices: [host] };
+      return {
+        kind: "missing",
+        isWarning: cutOff.length === 0,
+        links,
+        label: { lines, device: host },
+        devices: [host],
+      };
     });
   });
 }
@@ -140,7 +149,9 @@ export interface Copy {
 export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly Highlight[] {
   return [...grouped(copies, ({ source }) => source).values()].flatMap((own) =>
     own.map(({ name, source, target, note = "" }, at): Highlight => {
-      const text = own.length === 1 ? `${name} → ${target} ${note}` : `${own.length} VMs migrate from ${source}`;
+      const targets = at === 0 ? [...new Set(own.map((copy) => copy.target))] : [];
+      const to = targets.length > 2 ? plural(targets.length, "host") : listText(targets);
+      const text = own.length === 1 ? `${name} → ${target} ${note}` : `${own.length} VMs migrate\nto ${to}`;
       // The map has either the links of the switches, or those of the migration network.
       const arrows = [
         ...possibleCrossings(memoryPath(index, source, target)),

@@ -50,7 +50,7 @@ const sizes = {
   denseHost: { width: 136, height: 60 },
   device: { width: 184, height: 56 },
 } as const;
-const gap = { hosts: 14, tiers: 92, racks: 28, sites: 56, frame: 10, aside: 90 } as const;
+const gap = { hosts: 14, tiers: 92, outside: 156, racks: 28, sites: 56, frame: 10, aside: 90 } as const;
 /** The number of columns grows in steps, so that adding a host rarely moves others. */
 const columnSteps = [6, 8, 12, 16, 24, 32] as const;
 const [leastDenseRows, mostDenseRows] = [4, 8];
@@ -92,7 +92,7 @@ export function layoutOf(
   const racks: Rack[] = [];
   const sites: (Box & { name: string })[] = [];
   const outside = sorted.filter(({ kind }) => kind === "external");
-  let top = outside.length > 0 ? sizes.device.height + gap.tiers : 0;
+  let top = outside.length > 0 ? sizes.device.height + gap.outside : 0;
   let [left, right] = [0, 0];
   // Devices without a site come last, so that they are not between the sites and the devices outside.
   const bySite = (one: string, other: string): number =>

@@ -15,7 +15,7 @@ import { useLayerMarks } from "./map-view.ts";
 import { useTopology } from "./topology-data.ts";
 
 export type LinkEdgeType = Edge<
-  { readonly line: Line; readonly isUnknown: boolean; readonly isParallel: boolean },
+  { readonly line: Line; readonly isUnknown: boolean; readonly isToRack: boolean; readonly isParallel: boolean },
   "link"
 >;
 
@@ -24,11 +24,11 @@ const widthOf = (capacityBps: number | null): number =>
 
 export const LinkEdge = memo(function LinkEdge({ id, data }: EdgeProps<LinkEdgeType>) {
   const { links, isSummary } = useTopology();
-  const link = links.get(id);
   const marks = useLayerMarks();
   if (data === undefined) return null;
-  const { line } = data;
-  if (marks !== undefined) return <MarkedLine line={line} mark={marks.links.get(id) ?? "off"} />;
+  const { line, isToRack } = data;
+  const link = isToRack ? undefined : links.get(id);
+  if (marks !== undefined && !isToRack) return <MarkedLine line={line} mark={marks.links.get(id) ?? "off"} />;
   if (link?.isUp === false) return <MarkedLine line={line} mark="down" />;
   if (link === undefined || isSummary)
     return (
@@ -77,7 +77,12 @@ function HalfArrow({
 const tagged: ReadonlySet<LinkMark | "down"> = new Set(["half", "unknown", "before", "after", "both", "down"]);
 
 /** Labels of neighbouring links would overlap. The legend has the complete texts. */
-const shortTexts: Partial<Readonly<Record<LinkMark | "down", string>>> = { half: "Missing", after: "After" };
+export const shortTexts: Partial<Readonly<Record<LinkMark | "down", string>>> = {
+  half: "Missing",
+  spare: "Not needed",
+  off: "Not carried",
+  after: "After",
+};
 
 function MarkedLine({ line: { from, to }, mark }: { readonly line: Line; readonly mark: LinkMark | "down" }) {
   const text = shortTexts[mark] ?? (mark === "down" ? "Down" : markTexts[mark]);

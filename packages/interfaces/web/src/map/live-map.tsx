@@ -3,7 +3,7 @@ import { Alert, ToggleGroup, ToggleGroupItem, Button } from "@patternfly/react-c
 import type { FabricIndex, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { unreadSwitches } from "@trunkline/model";
 import { useMemo } from "react";
-import { percent, plural, megabits } from "../show/units.ts";
+import { percent, plural, speed } from "../show/units.ts";
 import { DevicePanel } from "./device-panel.tsx";
 import { LayerBar } from "./layer-bar.tsx";
 import { MarksContext, useMapView, useMarks, useLayerMarks } from "./map-view.ts";
@@ -20,7 +20,7 @@ import { DataTable } from "../table/data-table.tsx";
 import type { Column } from "../table/data-table.tsx";
 import { hostSummary } from "./host-summary.ts";
 import type { Placed } from "./layout.ts";
-import { linkNames } from "../network/link-names.ts";
+import { deviceName, linkNames } from "../network/link-names.ts";
 import { useIsNarrow } from "../show/narrow.ts";
 import { sortLinks } from "./sort-links.ts";
 import { copiedRatio } from "../frame/copied-ratio.ts";
@@ -246,7 +246,7 @@ function TopologyLists() {
       title: "Device",
       cell: ({ name }) => (
         <Button variant="link" isInline onClick={() => set({ at: name })}>
-          {name}
+          {deviceName(name)}
         </Button>
       ),
     },
@@ -268,7 +268,7 @@ function TopologyLists() {
   const names = linkNames(index.fabric.links);
   const cables: readonly Column<LinkOnMap>[] = [
     { title: "Link", sort: "name", cell: ({ id }) => <span title={id}>{names.get(id)}</span> },
-    { title: "Capacity", sort: "capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps) },
+    { title: "Capacity", sort: "capacity", isNumber: true, cell: ({ capacityBps }) => speed(capacityBps) },
     {
       title: "Left to right",
       sort: "outbound",

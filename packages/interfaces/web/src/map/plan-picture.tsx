@@ -3,7 +3,7 @@ import { ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { useMemo, useState } from "react";
 import { grouped } from "@trunkline/model";
 import { EmphasisContext } from "./highlight-layer.tsx";
-import { copiesOf, linksOfHost, trafficOf } from "./highlights.ts";
+import { copiesOf, linksOfHost, missingNetworks, trafficOf } from "./highlights.ts";
 import type { Copy, Highlight } from "./highlights.ts";
 import { TopologyContext, useTopologyData } from "./topology-data.ts";
 import { TopologyMap } from "./topology-map.tsx";
@@ -29,14 +29,15 @@ export function PlanPicture({ moves, fault }: PlanPictureProps) {
     if (!isAfter) return [{ kind: "copy", links: [], vms }, ...trafficOf(index, flows, placement)];
     if (fault === undefined)
       return [...copiesOf(index, moves), ...trafficOf(index, flows, new Map([...placement, ...targets]))];
+    const gaps = missingNetworks(index, data.matrix);
     return moves.map(({ target }) => ({
       kind: "missing",
-      links: linksOfHost(index, target),
+      links: [...linksOfHost(index, target), ...gaps.flatMap((gap) => (gap.devices?.[0] === target ? gap.links : []))],
       label: { lines: [fault], device: target },
       vms,
       devices: [target],
     }));
-  }, [data?.index, data?.placement, key, isAfter, fault]);
+  }, [data?.index, data?.placement, data?.matrix, key, isAfter, fault]);
   if (data === undefined || data.layout.devices.length === 0) return null;
   const vmsOf = grouped([...data.vmsOf.values()].flat(), ({ name, host }): string => targets.get(name) ?? host);
   const texts = highlights.flatMap(({ label }) => label?.lines ?? []);

@@ -66,7 +66,7 @@ const RackFrame = memo(function RackFrame({ data: { rack, isFar, open } }: NodeP
 const SiteFrame = memo(function SiteFrame({ data: { name } }: NodeProps<SiteNode>) {
   return (
     <div className="tl-site" aria-hidden="true">
-      {name}
+      Site {name}
     </div>
   );
 });
@@ -117,7 +117,7 @@ function Canvas({ isPicture = false }: MapProps) {
   const linkEnds = useMemo(() => placesOf(layout, isFar || drawing.isDense), [layout, isFar, drawing]);
   const links = useMemo(() => linkEdges(drawing.links, linkEnds), [drawing, linkEnds]);
   const lines = useMemo(() => new Map(links.map(({ id, data }) => [id, data.line])), [links]);
-  // The links of all hosts of a rack coincide. One of them stands for all, unless the links show figures.
+  // The links of all hosts of a rack coincide. One of them stands for all.
   const edges = useMemo(() => {
     const toRacks = links.filter(({ isToRack }) => isToRack && drawing.isDense);
     return [
@@ -266,7 +266,7 @@ function linkEdges(links: readonly DrawnLink[], placeOf: ReadonlyMap<string, Pla
         source: from.id,
         target: to.id,
         isToRack,
-        data: { line, isUnknown, isParallel: side.length > 1 },
+        data: { line, isUnknown, isToRack, isParallel: side.length > 1 },
       },
     ];
   });

@@ -3,6 +3,7 @@ import "./network-impact.css";
 import { busiestLinkText, lastingEffectText, rateText } from "@trunkline/model";
 import type { FlowChange, LinkTraffic, NetworkReport, PlannedLink } from "@trunkline/model";
 import { percent, plural, dataSize } from "../show/units.ts";
+import { deviceName } from "../network/link-names.ts";
 
 export function NetworkImpact({ network }: { readonly network: NetworkReport }) {
   const { links, flows, loads = [] } = network;
@@ -29,7 +30,7 @@ export function NetworkImpact({ network }: { readonly network: NetworkReport }) 
       {links.map((link) => (
         <li key={`${link.link} ${link.from}`}>
           <strong>
-            {link.from} → {link.to}
+            {deviceName(link.from)} → {deviceName(link.to)}
           </strong>{" "}
           {linkSentence(
             link,

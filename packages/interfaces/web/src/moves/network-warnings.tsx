@@ -14,7 +14,13 @@ const labels = {
   pass: ["success", "Passed"],
 } as const;
 
-export function NetworkWarnings({ checks }: { readonly checks: readonly CheckResult[] }) {
+interface NetworkWarningsProps {
+  readonly checks: readonly CheckResult[];
+  /** A cause that a tile already states. */
+  readonly stated?: string;
+}
+
+export function NetworkWarnings({ checks, stated }: NetworkWarningsProps) {
   return (
     <ul className="tl-warnings">
       {groupWarnings(checks).map(({ rule, severity, text, members }) => (
@@ -22,7 +28,9 @@ export function NetworkWarnings({ checks }: { readonly checks: readonly CheckRes
           <details>
             <summary>
               <StateLabel status={labels[severity][0]}>{labels[severity][1]}</StateLabel>{" "}
-              {sentence(withLinkNames(firstClause(text)))}
+              {stated !== undefined && text.startsWith(stated)
+                ? "Cause and fix"
+                : sentence(withLinkNames(firstClause(text)))}
             </summary>
             <CheckList checks={members} />
           </details>

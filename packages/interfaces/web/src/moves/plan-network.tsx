@@ -1,6 +1,7 @@
 /** Effects of several migrations on the network. */
 import type { CheckResult, NetworkAnswer, PlannedLink } from "@trunkline/model";
 import { LoadBar } from "../controls/load-bar.tsx";
+import { deviceName } from "../network/link-names.ts";
 import { Panel } from "../controls/panel.tsx";
 import { limits } from "../limits.ts";
 import { plural, speed } from "../show/units.ts";
@@ -9,7 +10,7 @@ import type { Column } from "../table/data-table.tsx";
 import { FactTiles } from "./fact-tiles.tsx";
 import { NetworkWarnings } from "./network-warnings.tsx";
 import "./plan-network.css";
-import { rateText } from "@trunkline/model";
+import { rateText, unreadSwitches } from "@trunkline/model";
 import type { Copy } from "../map/highlights.ts";
 import { PlanPicture } from "../map/plan-picture.tsx";
 
@@ -57,7 +58,7 @@ export function PlanNetwork({ moves, facts = [], links = [], checks }: PlanNetwo
   );
 }
 
-const nameOf = ({ from, to }: PlannedLink): string => `${from} → ${to}`;
+const nameOf = ({ from, to }: PlannedLink): string => `${deviceName(from)} → ${deviceName(to)}`;
 
 function columnsFor(links: readonly PlannedLink[]): readonly Column<PlannedLink>[] {
   const hasParallel = (link: PlannedLink): boolean =>
@@ -68,7 +69,14 @@ function columnsFor(links: readonly PlannedLink[]): readonly Column<PlannedLink>
       cell: (link) => (
         <>
           {nameOf(link)}
-          {hasParallel(link) && <div className="tl-subtle">{link.link.replace("--", " ↔ ")}</div>}
+          {hasParallel(link) && (
+            <div className="tl-subtle">
+              {link.link
+                .split("--")
+                .filter((end) => !end.startsWith(unreadSwitches))
+                .join(" ↔ ")}
+            </div>
+          )}
         </>
       ),
     },
@@ -92,7 +100,7 @@ function Load({ link, when, bps }: LoadProps) {
   if (beforeBps === null) return `At least ${rateText(bps)}`;
   if (capacityBps === null) return rateText(bps);
   return (
-    <span className="tl-link-load">
+    <span className="tl-link-load" data-copy={when === "during" && bps < capacityBps}>
       <LoadBar name={`Load of ${nameOf(link)} ${when} the migrations`} ratio={bps / capacityBps} />
       <span className="tl-subtle tl-number">{rateText(bps)}</span>
     </span>

@@ -12,7 +12,13 @@ import { plural } from "../show/units.ts";
 import { DataTable } from "../table/data-table.tsx";
 import "./matrix-panel.css";
 
-export function MatrixPanel({ matrix: { hosts, networks } }: { readonly matrix: NetworkMatrix }) {
+interface MatrixPanelProps {
+  readonly matrix: NetworkMatrix;
+  /** The hosts in the order of the map. Default: by name. */
+  readonly order?: readonly string[];
+}
+
+export function MatrixPanel({ matrix: { hosts, networks }, order = hosts.toSorted() }: MatrixPanelProps) {
   const test = useAnswer("fabric.test", {}, { enabled: false });
   const queries = useQueryClient();
   const testNow = async (): Promise<void> => {
@@ -23,7 +29,9 @@ export function MatrixPanel({ matrix: { hosts, networks } }: { readonly matrix: 
   // In a large cluster, hosts with the same results share a column.
   const keyOf = (at: number): string =>
     hosts.length <= limits.hostsWithVms ? String(at) : networks.map(({ cells }) => stateOf(cells[at])).join();
-  const columns = [...grouped([...hosts.keys()], keyOf).values()].map(([at = 0, ...others]) => ({
+  const places = new Map<string, number>(hosts.map((host, at) => [host, at]));
+  const sorted = [...new Set([...order, ...hosts])].flatMap((host) => places.get(host) ?? []);
+  const columns = [...grouped(sorted, keyOf).values()].map(([at = 0, ...others]) => ({
     title: `${hosts[at]}${others.length === 0 ? "" : ` and ${plural(others.length, "other")}`}`,
     cell: ({ cells }: MatrixRow) => <Cell cell={cells[at]} />,
   }));

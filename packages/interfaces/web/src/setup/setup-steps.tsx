@@ -53,7 +53,7 @@ export function SetupSteps({ canHide = false }: { readonly canHide?: boolean }) 
 }
 
 function Step({ step }: { readonly step: AutomationStep }) {
-  const { title, state, page, action = "Open", alternative } = step;
+  const { title, state, page, action = title, alternative } = step;
   return (
     <div className="tl-step">
       <strong>{title}</strong> <VerdictText verdict={step} />

@@ -8,4 +8,4 @@ export const sentence = (text: string): string =>
   firstWord.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
 
 const firstWord =
-  /^(?:after|all|an?|best|done|failover|for|if|in|it|its|look|memory|migrations?|missing|most|nearly|no|not|nothing|only|packets|paused|routed|rule|small|some|the|there|this|through|too|could|traffic|up|with|wrong)(?![\w.-])/;
+  /^(?:after|all|an?|best|done|failover|for|if|in|it|its|look|memory|migrations?|missing|most|nearly|no|not|nothing|only|packets|paused|routed|rule|shortest|small|some|the|there|this|through|too|could|traffic|up|with|wrong)(?![\w.-])/;

@@ -13,6 +13,7 @@ const checkTexts: Readonly<Record<string, string>> = {
   "network-present": "Network not available",
   "other-disk": "Disk not accessible",
   "placement-rules": "Blocked by a placement rule",
+  "vlan-heard": "Packets do not arrive",
 };
 
 export function shortCheck({ rule, message }: { readonly rule: string; readonly message: string }): string {

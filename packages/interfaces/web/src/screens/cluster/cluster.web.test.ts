@@ -78,7 +78,7 @@ test("failover and standby explain their levels before they change", async () =>
   await page.getByRole("button", { name: "Change mode" }).click();
   await dpm.getByRole("radio", { name: "Off" }).check();
   await dpm.getByRole("button", { name: "Apply" }).click();
-  await page.getByText("Standby: Off").waitFor();
+  await page.getByText("Standby: Off", { exact: true }).waitFor();
   expect(await settingOf("failover.automation")).toBe("manual");
 });
 

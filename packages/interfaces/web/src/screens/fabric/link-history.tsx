@@ -1,5 +1,6 @@
 import type { LinkHistory, LoadSpan } from "@trunkline/model";
 import { Chart } from "../../charts/chart.tsx";
+import { deviceName } from "../../network/link-names.ts";
 import { rateAxis, SpanChoice, spanOf, timeAxis, waitsFor } from "../../charts/load-curves.tsx";
 import type { Line } from "../../charts/plot.tsx";
 import { summaryOf } from "../../charts/summary.ts";
@@ -46,14 +47,24 @@ function Curves({
   if (items.filter(({ forwardBps }) => forwardBps !== null).length < 2)
     return <p className="tl-subtle">Not measured yet. Trunkline must read one end of the link. {waitsFor[span]}</p>;
   const lines: readonly Line[] = [
-    { title: `From ${from}`, tone: "main", hasGaps: true, values: items.map(({ forwardBps }) => forwardBps) },
-    { title: `From ${to}`, tone: "second", hasGaps: true, values: items.map(({ reverseBps }) => reverseBps) },
+    {
+      title: `From ${deviceName(from)}`,
+      tone: "main",
+      hasGaps: true,
+      values: items.map(({ forwardBps }) => forwardBps),
+    },
+    {
+      title: `From ${deviceName(to)}`,
+      tone: "second",
+      hasGaps: true,
+      values: items.map(({ reverseBps }) => reverseBps),
+    },
   ];
   const marked = new Set(migrations.map(({ endedAt }) => items.findLast(({ at }) => at <= endedAt)));
   const marks = items.map((item) => (marked.has(item) ? Math.max(item.forwardBps ?? 0, item.reverseBps ?? 0) : null));
   return (
     <Chart
-      title={`${from} ↔ ${to}`}
+      title={`${deviceName(from)} ↔ ${deviceName(to)}`}
       summary={lines.map(({ title, values }) => `${title} ${summaryOf(values, megabits)}.`).join(" ")}
       x={timeAxis(items, span)}
       y={rateAxis(lines)}

@@ -45,6 +45,7 @@ function Sprawl({ index, isComplete }: PartProps) {
     return (
       <StateView kind="all-good" title="No unused VLANs" what="Known devices use all VLANs that the trunks list." />
     );
+  const count = ports.filter((port) => port.removable > 0).length;
   const nameOf = ({ end }: SprawlPort): string => `${end.device}/${end.port}`;
   const fix: Column<SprawlPort> = {
     title: "Fix",
@@ -59,7 +60,7 @@ function Sprawl({ index, isComplete }: PartProps) {
   return (
     <>
       <p>
-        {`${plural(ports.length, "trunk")} ${ports.length === 1 ? "allows" : "allow"} ${plural(removable, "VLAN")} that no known device uses.`}
+        {`${plural(count, "trunk")} ${count === 1 ? "allows" : "allow"} ${plural(removable, "VLAN")} that no known device uses.`}
         {instancesBefore > 0 &&
           ` Spanning-tree instances: ${instancesBefore} now, ${instancesAfter} without these VLANs.`}
       </p>
@@ -86,7 +87,7 @@ const parts = [
   ["links", "Links", Links],
   ["traffic", "Traffic", Traffic],
   ["sprawl", "Unused VLANs", Sprawl],
-  ["drift", "Configuration drift", Drift],
+  ["drift", "Drift", Drift],
 ] as const;
 
 export function Page() {

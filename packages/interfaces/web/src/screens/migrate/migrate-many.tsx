@@ -57,7 +57,7 @@ function Checked({ vms }: ManyProps) {
   // The batch gets the targets that the page shows. The last step of a VM has its final one.
   const shown = new Map<string, HostName>(plan.data?.steps.map((step) => [step.vm, step.target]));
   const body = { moves: going.map(({ id }) => ({ vm: id, target: shown.get(id), ...to })), ...options };
-  const names = going.map(({ name }) => (target === undefined ? name : `${name}=${target}`));
+  const names = going.map(({ name }) => name);
   return (
     <Form
       vms={vms}
@@ -66,7 +66,7 @@ function Checked({ vms }: ManyProps) {
       error={create.error}
       command={
         <CodeLine
-          text={commandLine`trunkline batch run ${names} ${commandOptions(options)}`}
+          text={commandLine`trunkline migrate ${names} ${target === undefined ? [] : ["--to", target]} ${commandOptions(options)}`}
           curl={curlOf("batches.create", { body })}
         />
       }
@@ -137,8 +137,8 @@ function Estimated({ vms }: ManyProps) {
           <Panel title="Plan" beside={predictedMs === undefined ? "Estimate" : `about ${duration(predictedMs)}`}>
             <p className="tl-subtle">
               Each VM is checked right before it migrates
-              {target === null && ", and then gets the host with the most free capacity"}. The load of the links is
-              predicted for up to {limits.checkedVms} VMs.
+              {target === null && ", and then gets the best host"}. The load of the links is predicted for up to{" "}
+              {limits.checkedVms} VMs.
             </p>
             <DataTable
               caption="Migrations by host"
@@ -226,7 +226,7 @@ function Target() {
     <label className="tl-migrate__target">
       Target
       <FormSelect aria-label="Target" value={search.get("target") ?? ""} onChange={(_, host) => choose(host)}>
-        <FormSelectOption value="" label="Automatic (most free capacity)" />
+        <FormSelectOption value="" label="Automatic (recommended)" />
         {hosts.map(({ name }) => (
           <FormSelectOption key={name} value={name} label={name} />
         ))}

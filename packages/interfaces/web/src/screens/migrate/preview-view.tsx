@@ -41,7 +41,12 @@ export function PreviewView({ report, isOff, children }: PreviewViewProps) {
       </h2>
       {checks.length === 0 && failure !== null && <p>{failure.message}</p>}
       {network !== undefined && <FactTiles facts={facts} />}
-      {blocks.length + warnings.length > 0 && <NetworkWarnings checks={blocks.length > 0 ? blocks : warnings} />}
+      {blocks.length + warnings.length > 0 && (
+        <NetworkWarnings
+          checks={blocks.length > 0 ? blocks : warnings}
+          {...(network !== undefined && { stated: vlan.detail })}
+        />
+      )}
       {children}
       <PlanPicture
         moves={[{ name: vm, source, target, note }]}

@@ -41,6 +41,9 @@ test("map, matrix and problems show the same missing VLAN, and selecting the pro
   await page.locator('.tl-labels [data-kind="missing"]', { hasText: /VLAN 40.*\s+on port rack-b\/to-2/ }).waitFor();
   const row = page.getByRole("table", { name: "Networks by host" }).getByRole("row", { name: /VLAN 40/ });
   await row.locator('[data-title="barbara"]').getByRole("img", { name: "Failed" }).waitFor();
+  const titles = page.getByRole("table", { name: "Networks by host" }).getByRole("columnheader");
+  const hosts = await page.locator('[data-tier="host"] strong').allTextContents();
+  expect(await titles.allTextContents()).toEqual(["Network", ...hosts]);
   await page.getByRole("button", { name: /^VLAN 40 missing on rack-b/ }).click();
   await page.locator('[data-device="rack-b"][data-selected="true"]').waitFor();
   expect(open.faults).toEqual([]);
@@ -67,4 +70,16 @@ test("the capacity names the hosts that it counts", async () => {
   await change("exit");
   await capacity.getByRole("link", { name: "4", exact: true }).waitFor();
   expect(faults).toEqual([]);
+});
+
+test("a flood of alarms is listed on request", async () => {
+  await using open = await stage.openAsAdmin("/hosts");
+  const { page } = open;
+  const alarm = { kind: "network-missing", severity: "warning", title: "a gap", why: "a test", since: null };
+  const items = Array.from({ length: 50 }, (_, at) => ({ ...alarm, id: `network-missing:${at}` }));
+  await page.route("**/api/v1/alarms", async (route) => await route.fulfill({ json: { items } }));
+  await page.goto("/");
+  await expect.poll(async () => await page.getByText("A gap").count()).toBe(5);
+  await page.getByRole("button", { name: "Show all 50 alarms" }).click();
+  await page.getByText("A gap").nth(49).waitFor();
 });

@@ -73,7 +73,9 @@ export function Page() {
                 </div>
                 <StoriesPanel />
                 <FailoverPanel />
-                {data?.matrix !== undefined && <MatrixPanel matrix={data.matrix} />}
+                {data?.matrix !== undefined && (
+                  <MatrixPanel matrix={data.matrix} order={data.layout.racks.flatMap((rack) => rack.hosts)} />
+                )}
               </Stack>
               <Stack>
                 <ProblemsPanel {...{ alarms, traffic }} />

@@ -1,5 +1,6 @@
 /** The alarms, trombones and busy links, the worst first. Selecting one marks its devices on the map. */
 import { Button } from "@patternfly/react-core";
+import { useState } from "react";
 import type { AnswerOf } from "@trunkline/api";
 import type { TrafficProblem } from "@trunkline/fabric";
 import { incidentsOf } from "@trunkline/model";
@@ -9,6 +10,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import type { Answer } from "../../data/use-answer.ts";
+import { limits } from "../../limits.ts";
 import { useMapView } from "../../map/map-view.ts";
 import { sentence } from "../../show/error-text.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -22,6 +24,8 @@ interface ProblemsPanelProps {
 }
 
 export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
+  const [most, setMost] = useState<number>(limits.alarmsShown);
+  const incidents = incidentsOf(alarms.data?.items ?? []);
   return (
     <Panel title="Problems" beside={<ScreenLink to="/events?find=alarm">Alarm history</ScreenLink>}>
       <AnswerView answer={alarms} name="alarms">
@@ -35,7 +39,7 @@ export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
             </p>
           ) : (
             <ul className="tl-troubles">
-              {incidentsOf(items).map((alarm) => (
+              {incidents.slice(0, most).map((alarm) => (
                 <AlarmItem
                   key={alarm.id}
                   alarm={alarm}
@@ -58,6 +62,11 @@ export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
           )
         }
       </AnswerView>
+      {incidents.length > most && (
+        <Button variant="link" isInline onClick={() => setMost(Infinity)}>
+          Show all {incidents.length} alarms
+        </Button>
+      )}
     </Panel>
   );
 }

@@ -15,7 +15,8 @@ test("the link of the demo logs in, and a story plays after a day of history", a
   await page.getByRole("button", { name: "A missing VLAN" }).click();
   const story = page.getByRole("region", { name: "Stories" });
   await story.getByText(/does not carry VLAN 40/).waitFor();
-  await page.locator('.tl-labels [data-kind="missing"]').waitFor();
+  await page.locator('.tl-labels [data-kind="missing"][data-warning="true"]').waitFor();
+  await page.locator('[data-severity="warning"]').getByRole("link", { name: "Show network checks" }).waitFor();
   await page.getByRole("button", { name: "Copy the fix" }).waitFor();
   await story.getByText(/has migrated to barbara/).waitFor();
   expect(page.url()).not.toContain(service.adminToken);
@@ -59,6 +60,11 @@ test("pages, commands and API give the same figures for a migration and for its 
   expect(batch).toMatch(/^ +VLAN +VLAN 30 and VLAN 10 arrive[^]*^ +Uplink +up to \d+ %[^]*^ +Gateway /m);
   expect(batch).toContain(together);
   for (const place of [".tl-tiles", ".tl-labels"]) await page.locator(place).getByText(together).waitFor();
+  // Later elements cover earlier ones.
+  expect(await page.locator(".tl-map .tl-bands > polygon:last-child").count()).toBe(1);
+
+  // The rate limiter keeps a part of each link free.
+  expect(await service.command("host", "maintenance", "enter", "ada", "--dry-run")).toMatch(/Uplink +up to 9\d %/);
 
   for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
   await page.goto("/");

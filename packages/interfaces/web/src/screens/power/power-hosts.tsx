@@ -153,7 +153,7 @@ function WakeProof({ standby }: { readonly standby: HostStandby | undefined }) {
   if (exit === null) return <span>Never</span>;
   return (
     <span title={exit.why ?? undefined}>
-      {exit.outcome === "succeeded" ? `In ${duration(exit.tookMs)}` : "Failed"}, <Age at={exit.at} />
+      {exit.outcome === "succeeded" ? `Took ${duration(exit.tookMs)}` : "Failed"}, <Age at={exit.at} />
     </span>
   );
 }

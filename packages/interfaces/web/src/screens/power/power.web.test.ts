@@ -56,7 +56,7 @@ test("a host is added, enters standby and wakes up", async () => {
   expect(items).toEqual([]);
   await row.getByRole("button", { name: "Wake up" }).click();
   await row.getByText("On", { exact: true }).waitFor({ timeout: timeoutMs });
-  await row.getByText(/^In \d/).waitFor();
+  await row.getByText(/^Took \d/).waitFor();
   expect(faults).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 import "./recommendations.css";
-import { Button } from "@patternfly/react-core";
+import { Alert, Button } from "@patternfly/react-core";
 import { useSearchParams, useNavigate } from "react-router";
 import { commandLine, listText, planCostText } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
@@ -34,9 +34,8 @@ import { effectText } from "@trunkline/model";
 type Row = BalancePlan["hosts"][number];
 
 function HostTable({ plan: { hosts } }: { readonly plan: BalancePlan }) {
-  const rows = hosts.toSorted(
-    (one, other) => one.before.score - other.before.score || one.host.localeCompare(other.host),
-  );
+  const loadOf = ({ before }: Row): number => Math.max(before.cpuRatio, before.memoryRatio);
+  const rows = hosts.toSorted((one, other) => loadOf(other) - loadOf(one) || one.host.localeCompare(other.host));
   return (
     <Panel title="Hosts before and after" beside="busiest first">
       <DataTable caption="Hosts before and after" columns={columns} rows={rows} keyOf={({ host }) => host} />
@@ -87,7 +86,13 @@ export function Page() {
     <>
       <ScreenHead
         title="Balancing"
-        beside={answer.data !== undefined && <Age at={new Date(answer.dataUpdatedAt).toISOString()} />}
+        beside={
+          answer.data !== undefined && (
+            <>
+              updated <Age at={new Date(answer.dataUpdatedAt).toISOString()} />
+            </>
+          )
+        }
       >
         <LevelButton feature={drs} />
       </ScreenHead>
@@ -96,10 +101,12 @@ export function Page() {
           <Columns>
             <Stack>
               {plan.isIncomplete === true && (
-                <StateView
-                  kind="not-checked"
-                  title="Busy guests are still being measured"
-                  what="The recommendations may still change."
+                <Alert
+                  component="p"
+                  isInline
+                  isPlain
+                  variant="info"
+                  title="Busy guests are still being measured, so the recommendations may change."
                 />
               )}
               <Moves plan={plan} dismissed={dismissed} toggle={toggle} />

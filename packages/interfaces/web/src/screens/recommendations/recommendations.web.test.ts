@@ -9,6 +9,8 @@ test("higher thresholds recommend more; dismissed migrations are left out, and a
   await using open = await stage.openAsAdmin("/recommendations?threshold=1");
   const { page, faults } = open;
   await page.getByText("No recommendations at threshold 1").waitFor();
+  const busiest = page.getByRole("table", { name: "Hosts before and after" }).getByRole("cell").first();
+  expect(await busiest.textContent()).toBe("grace");
   await page.getByRole("slider", { name: "Threshold" }).focus();
   for (let step = 0; step < 4; step += 1) await page.keyboard.press("ArrowRight");
   await page.waitForURL(/threshold=5/);

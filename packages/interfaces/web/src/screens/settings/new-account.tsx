@@ -41,7 +41,7 @@ export function NewAccount({ what, takesPassword, error, isPending, field, child
       <div className="tl-filters tl-form-row">
         <TextInput
           aria-label={`Name of the new ${what}`}
-          placeholder={`Name of the new ${what}`}
+          placeholder={`New ${what}`}
           value={name}
           autoComplete="off"
           onChange={(_, value) => setName(value)}
@@ -60,7 +60,7 @@ export function NewAccount({ what, takesPassword, error, isPending, field, child
           <TextInput
             type="password"
             aria-label="Password"
-            placeholder="Password, 12 characters or more"
+            placeholder="Password, 12+ characters"
             autoComplete="new-password"
             value={password}
             onChange={(_, value) => setPassword(value)}

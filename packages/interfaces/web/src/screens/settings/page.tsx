@@ -29,7 +29,7 @@ import "./settings.css";
 const sections = { general: "General", alarms: "Alarms", users: "Users", advanced: "Advanced" } as const;
 const features = [drs, ha, dpm];
 /** The settings that most clusters need. */
-const mainSetting = /^balance\.threshold$|\.(?:hours|timeZone)$/;
+const mainSetting = /^balance\.threshold$|\.hours$/;
 
 export function Page() {
   const address = useAddress();
@@ -68,10 +68,10 @@ export function Page() {
         )}
         {shown === "advanced" && (
           <>
+            <GroupSettings title="Migrations" group="migration" />
             {features.map((feature) => (
               <FeatureSettings key={feature.path} feature={feature} showsAll />
             ))}
-            <GroupSettings title="Migrations" group="migration" />
             <GroupSettings title="Storage pools" group="storage" />
             <GroupSettings title="Update window" group="updates" />
             {isAdmin && <Configuration />}
@@ -98,6 +98,7 @@ function General() {
       {features.map((feature) => (
         <FeatureSettings key={feature.path} feature={feature} />
       ))}
+      <TimeZone />
       <Panels>
         <Panel title="Your account">
           <Facts
@@ -127,6 +128,18 @@ function General() {
         </Panel>
       </Panels>
     </>
+  );
+}
+
+function TimeZone() {
+  const zones = useSettings().data?.items.filter(({ path }) => path.endsWith(".timeZone")) ?? [];
+  const [first = zones[0], ...linked] = zones.filter(({ isChangeable }) => isChangeable);
+  if (first === undefined) return null;
+  return (
+    <Panel title="Hours of balancing, standby and updates">
+      {zones.some(({ value }) => value !== first.value) && <p>Their time zones differ. Advanced shows each zone.</p>}
+      <SettingForm settings={[first]} linked={linked} />
+    </Panel>
   );
 }
 

@@ -93,3 +93,18 @@ test("settings have labels and units, explain wrong values, and change the autom
   await expectAccessible(page);
   expect(faults).toEqual([]);
 });
+
+test.each([
+  ["general", "Time zone", "Asia/Tokyo", ["balance.timeZone", "power.timeZone", "updates.timeZone"]],
+  ["advanced", "Connections per migration", "13", ["migration.connections"]],
+  ["advanced", "Longest pause", "777", ["migration.maxDowntimeMs"]],
+  ["advanced", "Concurrent per host", "17", ["migration.concurrent"]],
+])("the section %s saves the field %s", async (section, label, text, paths) => {
+  await using open = await stage.openAsAdmin(`/settings?show=${section}`);
+  const field = open.page.getByLabel(label, { exact: true });
+  await field.fill(text);
+  await open.page.locator("form", { has: field }).getByRole("button", { name: "Save" }).click();
+  await open.page.getByText("Settings saved").waitFor();
+  const { items } = await stage.service.client.call("service.settings", {}, requestTimeout());
+  expect(items.filter(({ value }) => String(value) === text).map(({ path }) => path)).toEqual(paths);
+});

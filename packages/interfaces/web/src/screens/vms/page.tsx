@@ -99,7 +99,7 @@ export function Page() {
       <search className="tl-filters" ref={filterBar}>
         <SearchInput
           aria-label="Filter by name, IP address, MAC address or UUID"
-          placeholder="Name, IP, MAC or UUID"
+          placeholder="Name, IP, MAC"
           value={typed.text}
           onChange={(_event, value) => typed.type(value)}
           onClear={() => typed.type("")}

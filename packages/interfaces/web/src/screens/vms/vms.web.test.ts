@@ -31,7 +31,7 @@ test("the box in the head selects the page, one more click selects all VMs, and 
   await page.getByRole("heading", { name: "Migrate 24 VMs" }).waitFor();
   expect(page.url()).toBe(`${stage.service.url}/migrate?vms=selected`);
   const command = page.locator(".tl-page-end code");
-  await command.getByText(/^trunkline batch run .*web-01/).waitFor();
+  await command.getByText(/^trunkline migrate .*web-01/).waitFor();
   expect(await command.textContent()).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}/);
   expect((await command.boundingBox())?.height).toBeLessThan(30);
   expect(faults).toEqual([]);
