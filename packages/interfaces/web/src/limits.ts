@@ -22,7 +22,7 @@ export const limits = {
   /** Restart plans that are read at once in larger clusters, where each takes seconds. */
   plansPerRequest: 5,
   /** Maximum number of hosts that are checked as targets immediately. Others are checked on request. */
-  checkedTargets: 5,
+  checkedTargets: 4,
   /** Largest cluster whose hosts are checked for updates when the page opens. Each check downloads package lists. */
   hostsCheckedForUpdates: 50,
   replayMigrations: 200,

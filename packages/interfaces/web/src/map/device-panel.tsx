@@ -3,6 +3,7 @@ import { TimesIcon } from "@patternfly/react-icons/dist/esm/icons/times-icon";
 import { useEffect, useRef } from "react";
 import type { HostName } from "@trunkline/model";
 import { LoadBar } from "../controls/load-bar.tsx";
+import { deviceName } from "../network/link-names.ts";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { useAnswer } from "../data/use-answer.ts";
 import { powerTexts } from "../show/power-text.ts";
@@ -34,7 +35,7 @@ export function DevicePanel({ name, close }: { readonly name: string; readonly c
     >
       <header>
         <h2 ref={heading} tabIndex={-1}>
-          {name}
+          {deviceName(name)}
         </h2>
         <Button variant="plain" size="sm" aria-label="Close" icon={<TimesIcon />} onClick={close} />
       </header>
@@ -74,7 +75,7 @@ export function DevicePanel({ name, close }: { readonly name: string; readonly c
           const [out, into] = a === name ? [aToB, bToA] : [bToA, aToB];
           return (
             <li key={id}>
-              <span>{a === name ? b : a}</span>
+              <span>{deviceName(a === name ? b : a)}</span>
               <span
                 className="tl-number"
                 title={`${megabits(out.bps)} out, ${megabits(into.bps)} in, of ${megabits(capacityBps)}`}

@@ -131,7 +131,9 @@ export function HighlightLayer({ lines, places }: LayerProps) {
     if (line !== undefined && host === undefined) return [{ ...look, ...beside(line) }];
     if (box === undefined) return [];
     const rack = drawing.layout.racks.find((one) => one.hosts.includes(host ?? label.device));
-    const at = { x: centre(box).x, y: bottomOf(rack ?? box).y + (hasCurves ? lift : 0) };
+    // A label can be wider than its rack, so it stands below the tallest rack of the row.
+    const row = [box, ...drawing.layout.racks.filter(({ y }) => y === rack?.y)];
+    const at = { x: centre(box).x, y: Math.max(...row.map((one) => bottomOf(one).y)) + (hasCurves ? lift : 0) };
     // On a phone, the switch of the next rack is in that place.
     const isTaken = drawing.layout.racks.some(({ x, y, width }) => y > at.y && x < at.x && at.x < x + width);
     return [isTaken ? { ...look, side: "above", at: { ...at, y: box.y } } : { ...look, side: "below", at }];

@@ -28,7 +28,7 @@ export const LinkEdge = memo(function LinkEdge({ id, data }: EdgeProps<LinkEdgeT
   if (data === undefined) return null;
   const { line, isToRack } = data;
   const link = isToRack ? undefined : links.get(id);
-  if (marks !== undefined && !isToRack) return <MarkedLine line={line} mark={marks.links.get(id) ?? "off"} />;
+  if (marks !== undefined) return <MarkedLine line={line} mark={marks.links.get(id) ?? "off"} />;
   if (link?.isUp === false) return <MarkedLine line={line} mark="down" />;
   if (link === undefined || isSummary)
     return (

@@ -15,7 +15,7 @@ import { lineBetween } from "./geometry.ts";
 import { boundsOf, centre, neighbourOf } from "./layout.ts";
 import type { Box, Direction, MapLayout, Rack } from "./layout.ts";
 import { LinkEdge } from "./link-edge.tsx";
-import { useMapView } from "./map-view.ts";
+import { useLayerMarks, useMapView } from "./map-view.ts";
 import { useTopology } from "./topology-data.ts";
 import { percent, plural } from "../show/units.ts";
 import type { DrawnLink } from "./drawing.ts";
@@ -83,6 +83,7 @@ const keys: Readonly<Record<string, Direction>> = {
 const nearZoom = 0.45;
 /** Until the map knows its size, it renders no hosts of a large cluster. */
 const farAway = { x: 0, y: 0, zoom: 0.03 } as const;
+const markOrder = ["on", "before", "after", "both", "unknown", "half"];
 const rackId = (name: string): string => `rack ${name}`;
 
 interface MapProps {
@@ -99,7 +100,7 @@ export function TopologyMap(props: MapProps) {
 }
 
 /** Room around the devices, for labels and curves. */
-const margin = { around: 12, below: 64, belowSite: 20, belowDense: 110 } as const;
+const margin = { around: 12, below: 80, belowSite: 40, belowDense: 130 } as const;
 
 function Canvas({ isPicture = false }: MapProps) {
   const { drawing, layout } = useTopology();
@@ -117,14 +118,18 @@ function Canvas({ isPicture = false }: MapProps) {
   const linkEnds = useMemo(() => placesOf(layout, isFar || drawing.isDense), [layout, isFar, drawing]);
   const links = useMemo(() => linkEdges(drawing.links, linkEnds), [drawing, linkEnds]);
   const lines = useMemo(() => new Map(links.map(({ id, data }) => [id, data.line])), [links]);
-  // The links of all hosts of a rack coincide. One of them stands for all.
+  const marks = useLayerMarks();
+  // The links of all hosts of a rack coincide. The link with the most important mark stands for all.
   const edges = useMemo(() => {
-    const toRacks = links.filter(({ isToRack }) => isToRack && drawing.isDense);
+    const rank = (id: string): number => markOrder.indexOf(marks?.links.get(id) ?? "");
+    const toRacks = links
+      .filter(({ isToRack }) => isToRack && drawing.isDense)
+      .toSorted((one, other) => rank(one.id) - rank(other.id));
     return [
       ...links.filter(({ isToRack }) => !isToRack),
       ...new Map(toRacks.map((one) => [`${one.source} ${one.target}`, one])).values(),
     ];
-  }, [links, drawing]);
+  }, [links, drawing, marks]);
 
   // The map fits into its frame until the user moves it. A large map zooms to the selected problem.
   const isMoved = useRef(false);

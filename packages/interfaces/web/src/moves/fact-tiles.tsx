@@ -31,7 +31,7 @@ export function FactTiles({ facts }: { readonly facts: readonly NetworkAnswer[] 
           <dd>
             <Signed severity={severity}>{figure}</Signed>
           </dd>
-          <dd>{withLinkNames(severity === "block" ? detail.replace(/; .+/, ", and more") : detail)}</dd>
+          <dd>{withLinkNames(detail)}</dd>
           {step !== undefined && <dd className="tl-subtle">To find out: {step}</dd>}
         </div>
       ))}

@@ -14,6 +14,7 @@ const checkTexts: Readonly<Record<string, string>> = {
   "other-disk": "Disk not accessible",
   "placement-rules": "Blocked by a placement rule",
   "vlan-heard": "Packets do not arrive",
+  "vlan-trunked": "VLAN missing",
 };
 
 export function shortCheck({ rule, message }: { readonly rule: string; readonly message: string }): string {

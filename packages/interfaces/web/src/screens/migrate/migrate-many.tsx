@@ -66,7 +66,7 @@ function Checked({ vms }: ManyProps) {
       error={create.error}
       command={
         <CodeLine
-          text={commandLine`trunkline migrate ${names} ${target === undefined ? [] : ["--to", target]} ${commandOptions(options)}`}
+          text={commandLine`trunkline migrate ${names} ${{ "--to": target }} ${commandOptions(options)}`}
           curl={curlOf("batches.create", { body })}
         />
       }

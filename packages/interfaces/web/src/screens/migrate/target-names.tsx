@@ -30,7 +30,13 @@ const latestSearch = (): URLSearchParams => new URLSearchParams(window.location.
 export function TargetNames({ plain }: { readonly plain: MovePreview }) {
   const { target, networkChoices = [], outcome } = plain;
   const [search, setSearch] = useSearchParams();
-  const [isOpen, setOpen] = useState(outcome === "refused" || search.has("network") || search.has("storage"));
+  // A missing VLAN is repaired on the switch, unless packets have proven another network.
+  const mayHelp =
+    networkChoices.some(({ to, match }) => (match ?? to) !== to) ||
+    !plain.checks.some(({ rule, severity }) => rule === "vlan-trunked" && severity === "block");
+  const [isOpen, setOpen] = useState(
+    (outcome === "refused" && mayHelp) || search.has("network") || search.has("storage"),
+  );
   const pools = useAnswer("storage.pools", {}, { everyMs: limits.slowRefreshMs, enabled: isOpen });
   const set = (name: "network" | "storage", values: readonly string[]): void => {
     const next = latestSearch();

@@ -67,6 +67,13 @@ test("pages, commands and API give the same figures for a migration and for its 
   expect(await service.command("host", "maintenance", "enter", "ada", "--dry-run")).toMatch(/Uplink +up to 9\d %/);
 
   for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
+  // Port counters that include the migrations add a warning for some seconds, between the readings compared below.
+  const endedAt = new Date().toISOString();
+  const hasNewCounters = async (): Promise<boolean> => {
+    const { fabric } = await service.client.call("fabric.show", {}, { signal: AbortSignal.timeout(60_000) });
+    return fabric.links.every(({ measured }) => (measured?.since ?? endedAt) >= endedAt);
+  };
+  await expect.poll(hasNewCounters, { interval: 1_000 }).toBe(true);
   await page.goto("/");
   const why = "560 Mbit/s goes from rack-b to rack-a";
   await page.locator(".tl-labels").getByText("Trombone: 560 Mbit/s").waitFor();
