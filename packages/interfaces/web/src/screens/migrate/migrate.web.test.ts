@@ -33,7 +33,7 @@ test("with the keyboard: Enter migrates the VM to the recommended host, and the 
   await expectAccessible(page);
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/moves\/[0-9a-f-]{36}$/);
-  await page.getByText("Completed", { exact: true }).waitFor({ timeout: timeoutMs });
+  await page.getByRole("main").getByText("Completed", { exact: true }).waitFor({ timeout: timeoutMs });
   await page.getByRole("region", { name: "Predicted and measured" }).waitFor();
   await page.getByText("Memory left to copy").waitFor();
   await expectAccessible(page);
