@@ -8,7 +8,7 @@ import { assert } from "@trunkline/model";
 import type { Flow } from "../fabric.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { limits } from "../limits.ts";
-import { LoadSums, flowLoads, isUnknownAt, loadAt } from "./flow-loads.ts";
+import { LoadSums, flowLoads, isUnknownAt } from "./flow-loads.ts";
 import { singleTracks } from "./flow-tracks.ts";
 import { pathOfStream } from "./hash-spread.ts";
 import { linkTable } from "./link-table.ts";
@@ -41,7 +41,7 @@ export interface TimelineRequest {
   readonly threshold?: number;
   readonly seed?: number;
   /** The rate that all moves together may have on a link, for example because of a policer. Default: no limit. */
-  readonly limitBps?: (link: string, from: string, othersBps: number) => number;
+  readonly limitBps?: (link: string, from: string) => number;
 }
 
 export interface LoadTimeline {
@@ -216,7 +216,7 @@ class Simulation {
     const unlimited = moveBandwidths(this.#index, this.#loads);
     const rooms: typeof unlimited = (direction) => {
       const [room, { link = "", from = "" } = {}] = [unlimited(direction), this.#table.directions[direction]];
-      const limitBps = this.#request.limitBps?.(link, from, loadAt(this.#loads, direction)) ?? Infinity;
+      const limitBps = this.#request.limitBps?.(link, from) ?? Infinity;
       return limitBps < room.bps ? { ...room, bps: limitBps } : room;
     };
     const streams = this.#running.flatMap((one) => one.streams);

@@ -1,6 +1,6 @@
 /** Predicts the load of the links before, during and after one or several migrations. */
 import { indexFabric, loadOverTime } from "@trunkline/fabric";
-import type { Fabric, TimedMove, TimelineRequest } from "@trunkline/fabric";
+import type { Fabric, TimedMove } from "@trunkline/fabric";
 import type { PlannedLink, PlannedMove, Prediction } from "@trunkline/model";
 
 export type ScheduledMove = Pick<PlannedMove, "vm" | "name" | "target" | "predicted"> &
@@ -12,11 +12,7 @@ interface LoadingMove extends Pick<TimedMove, "source" | "target" | "startMs" | 
 }
 
 /** Returns each direction of a link whose load changes, the busiest first. */
-export function planLinks(
-  fabric: Fabric,
-  moves: readonly LoadingMove[],
-  limits: Pick<TimelineRequest, "limitBps"> = {},
-): readonly PlannedLink[] {
+export function planLinks(fabric: Fabric, moves: readonly LoadingMove[]): readonly PlannedLink[] {
   const timed = moves.flatMap(
     ({ name, source, target, predicted: { bytes, totalMs }, startMs, wave }): readonly TimedMove[] =>
       bytes > 0 && totalMs > 0
@@ -24,7 +20,7 @@ export function planLinks(
         : [],
   );
   if (timed.length === 0) return [];
-  const links = loadOverTime(indexFabric(fabric), { ...limits, moves: timed, threshold: Infinity }).links.map(
+  const links = loadOverTime(indexFabric(fabric), { moves: timed, threshold: Infinity }).links.map(
     ({ link, from, to, capacityBps, baseBps, peakBps, afterBps, isBaseUnknown, afterUnknown }): PlannedLink => ({
       link,
       from,

@@ -53,12 +53,3 @@ export async function roomOn(world: World, busy: readonly BusyLink[], signal: Ab
   });
   return Math.min(...rates);
 }
-
-/** The rate that the rate limiter leaves to all migrations on a link, where it can follow the other traffic. */
-export const sharedLimit =
-  (world: World, fabric: Fabric) =>
-  (link: string, from: string, othersBps: number): number => {
-    const { far, capacityBps } = indexFabric(fabric).linkFrom(link, from) ?? {};
-    const isFollowed = far !== undefined && hasLiveCounters(world, { from, to: far.device });
-    return isFollowed && capacityBps !== undefined ? rateBeside(capacityBps, othersBps) : Infinity;
-  };

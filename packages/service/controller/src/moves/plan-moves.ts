@@ -8,7 +8,6 @@ import { isQuietVm } from "@trunkline/scheduler";
 import type { BatchInput, KnownVerdicts, PlacementQuestion } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
 import { askFabric } from "../network/fabric-view.ts";
-import { sharedLimit } from "./busy-links.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import { withSlots } from "./with-slots.ts";
@@ -57,8 +56,6 @@ export async function planMoves<Plan extends Pick<BatchPlan, "blocked" | "predic
     ? planLinks(
         fabric,
         moves.map((move) => ({ ...move, source: sources.get(move.vm) })),
-        // The prediction of a single migration already follows the rate limiter.
-        moves.length > 1 && !isManaged ? { limitBps: sharedLimit(world, fabric) } : {},
       )
     : undefined;
   const facts =

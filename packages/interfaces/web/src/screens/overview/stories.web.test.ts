@@ -63,8 +63,8 @@ test("pages, commands and API give the same figures for a migration and for its 
   // Later elements cover earlier ones.
   expect(await page.locator(".tl-map .tl-bands > polygon:last-child").count()).toBe(1);
 
-  // The rate limiter keeps a part of each link free.
-  expect(await service.command("host", "maintenance", "enter", "ada", "--dry-run")).toMatch(/Uplink +up to 9\d %/);
+  // The link is full until the rate limiter has reacted.
+  expect(await service.command("host", "maintenance", "enter", "ada", "--dry-run")).toMatch(/Uplink +up to 100 %/);
 
   for (const vm of ["app-01", "db-01"]) await migrate(service, vm, "edsger");
   // Port counters that include the migrations add a warning for some seconds, between the readings compared below.
