@@ -167,7 +167,8 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   if (worst?.severity === "warn") return { severity: "warn", figure, detail: faultOf(worst) };
   if (capacityBps === null) return { ...unknown(`${link}, of unknown capacity`, steps.capacity), figure };
   const where = `${link} (${rateText(capacityBps)})`;
-  if (beforeBps === null) return { ...unknown(`${where}; other traffic is not measured`, steps.controller), figure };
+  if (beforeBps === null)
+    return { ...unknown(`${where}; other traffic is not measured yet`, steps.controller), figure };
   if (worst !== undefined) return { ...unknown(worst.message, worst.fix ?? steps.switches), figure };
   return {
     severity: peakBps >= capacityBps || !predicted.converges ? "warn" : "pass",
@@ -197,7 +198,7 @@ function gatewayOf({ checks, network }: Judged, change = betweenSitesBps(network
   if (gateways.length === 0)
     return network?.isTrafficMeasured === true
       ? unknown("the measured traffic shows no gateway in a known VLAN", steps.switches)
-      : unknown("no gateway of the VM is known", steps.traffic);
+      : unknown("no gateway of the VM is known yet", steps.traffic);
   const open = gateways.find(({ place }) => place === "unknown");
   if (open !== undefined)
     return open.routers.length === 0
