@@ -59,7 +59,7 @@ export const limits = {
   hostsWithVms: 6,
   /** The same for the other layers. The figures of a host's links then stand on the host. */
   hostsWithLinks: 12,
-  /** The Overview lists further alarms on request. */
+  /** Pages list further alarms on request. */
   alarmsShown: 5,
   networksOnMap: 4,
   /** Flows of one trombone whose paths are drawn. */

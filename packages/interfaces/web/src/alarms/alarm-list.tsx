@@ -1,11 +1,13 @@
 import type { Alarm, AlarmObject, Incident, TrunklineError } from "@trunkline/model";
 import { Button } from "@patternfly/react-core";
+import { useState } from "react";
 import type { ReactNode } from "react";
 import { useNavigate } from "react-router";
 import { ActButton } from "../controls/act-button.tsx";
 import { BriefText } from "../controls/brief.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
+import { limits } from "../limits.ts";
 import { useAct } from "../data/use-act.ts";
 import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { Age } from "../show/age.tsx";
@@ -41,8 +43,19 @@ const pageOf = ({ id, kind, move, vm, host }: Alarm): readonly [address: string,
     : ["/fabric", "network checks"];
 };
 
+/** Returns the alarms to list, and a button that shows the others. */
+export function useFirstAlarms<Item>(all: readonly Item[]): readonly [shown: readonly Item[], more: ReactNode] {
+  const [most, setMost] = useState<number>(limits.alarmsShown);
+  const more = all.length > most && (
+    <Button variant="link" isInline onClick={() => setMost(Infinity)}>
+      Show all {all.length} alarms
+    </Button>
+  );
+  return [all.slice(0, most), more];
+}
+
 export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
-  const items = useAlarmsOf(of);
+  const [items, more] = useFirstAlarms(useAlarmsOf(of));
   if (items.length === 0) return null;
   const about = typeof of === "string" ? of : of.name;
   const history = `/events?${new URLSearchParams({ about, find: "alarm" }).toString()}`;
@@ -54,6 +67,7 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
             <AlarmItem key={alarm.id} alarm={alarm} />
           ))}
         </ul>
+        {more}
       </Panel>
     </div>
   );

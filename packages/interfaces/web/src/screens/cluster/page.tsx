@@ -142,7 +142,10 @@ function PowerFacts() {
       {({ plan: { before, actions }, hosts }) => (
         <Facts
           rows={[
-            ["Hosts", `${before.awakeHosts} on, ${hosts.filter(({ phase }) => phase === "asleep").length} in standby`],
+            [
+              "Hosts",
+              `${before.awakeHosts} available, ${hosts.filter(({ phase }) => phase === "asleep").length} in standby`,
+            ],
             ["Recommendations", actions.length === 0 ? "None" : plural(actions.length, "host")],
           ]}
         />

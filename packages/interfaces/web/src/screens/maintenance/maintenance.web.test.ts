@@ -44,6 +44,8 @@ test("the second click of a double click does not start the evacuation", async (
 });
 
 test("VMs are queued or show their progress, with the remaining time of the evacuation, which can be cancelled", async () => {
+  // Quiet VMs would all migrate at once, so that none is queued.
+  await stage.service.command("setting", "set", "migration.concurrent", "2");
   await using open = await stage.openAsAdmin(address);
   const { page, faults } = open;
   await page.getByRole("button", { name: "Enter maintenance mode" }).click();

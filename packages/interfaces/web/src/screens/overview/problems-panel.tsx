@@ -1,16 +1,14 @@
 /** The alarms, trombones and busy links, the worst first. Selecting one marks its devices on the map. */
 import { Button } from "@patternfly/react-core";
-import { useState } from "react";
 import type { AnswerOf } from "@trunkline/api";
 import type { TrafficProblem } from "@trunkline/fabric";
 import { incidentsOf } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
-import { AlarmItem } from "../../alarms/alarm-list.tsx";
+import { AlarmItem, useFirstAlarms } from "../../alarms/alarm-list.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import type { Answer } from "../../data/use-answer.ts";
-import { limits } from "../../limits.ts";
 import { useMapView } from "../../map/map-view.ts";
 import { sentence } from "../../show/error-text.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -24,8 +22,7 @@ interface ProblemsPanelProps {
 }
 
 export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
-  const [most, setMost] = useState<number>(limits.alarmsShown);
-  const incidents = incidentsOf(alarms.data?.items ?? []);
+  const [incidents, more] = useFirstAlarms(incidentsOf(alarms.data?.items ?? []));
   return (
     <Panel title="Problems" beside={<ScreenLink to="/events?find=alarm">Alarm history</ScreenLink>}>
       <AnswerView answer={alarms} name="alarms">
@@ -39,7 +36,7 @@ export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
             </p>
           ) : (
             <ul className="tl-troubles">
-              {incidents.slice(0, most).map((alarm) => (
+              {incidents.map((alarm) => (
                 <AlarmItem
                   key={alarm.id}
                   alarm={alarm}
@@ -62,11 +59,7 @@ export function ProblemsPanel({ alarms, traffic }: ProblemsPanelProps) {
           )
         }
       </AnswerView>
-      {incidents.length > most && (
-        <Button variant="link" isInline onClick={() => setMost(Infinity)}>
-          Show all {incidents.length} alarms
-        </Button>
-      )}
+      {more}
     </Panel>
   );
 }

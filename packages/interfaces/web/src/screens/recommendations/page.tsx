@@ -53,7 +53,7 @@ const columns: readonly Column<Row>[] = [
     cell: ({ before, after }) => change(percent(before.cpuRatio), percent(after.cpuRatio)),
   },
   {
-    title: "Memory assigned",
+    title: "Memory taken",
     isNumber: true,
     cell: ({ before, after }) => change(percent(before.memoryRatio), percent(after.memoryRatio)),
   },
