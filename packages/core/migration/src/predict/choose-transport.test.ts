@@ -153,6 +153,7 @@ describe("a relay", () => {
     ["too few idle", { idle: idle(0.3) }],
     ["already waits", { idle: idle(16, "db") }],
     ["unknown", { idle: idle(undefined) }],
+    ["too short", { input: { memoryInUseBytes: 400 * MiB } }],
     ["not faster", { input: { rateBps: 10e9 } }],
     ["hardly compressed", { input: { history: [moved(4096, 34, 1.02)] } }],
     ["delay the guest's writes", { input: { rateBps: 50e6, disks: { ...disks, boundBps: 50e6 } } }],

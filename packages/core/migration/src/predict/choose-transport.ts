@@ -159,7 +159,7 @@ function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenT
   if (compression.bps < linkBps * leastGain) return "compression is not faster than this link";
   if (compression.ratio < leastGain && input.disks === undefined) return hardlyCompressed;
   const otherMs = predict({ ...input, connections: other.connections, compression: other.compression }).totalMs;
-  if (otherMs - predict({ ...input, compression }).totalMs < leastSavedMs) return tooShort;
+  if (otherMs - predict({ ...input, compression }).totalMs < leastRelaySavedMs) return tooShort;
   const obstacle =
     whyNoRelay(question) ?? processorsOf(idle, Math.min(1, (linkBps * compression.ratio) / compression.bps));
   if (typeof obstacle === "string") return obstacle;
@@ -264,6 +264,8 @@ const leastRelayedDiskBps = 67e6;
 /** The rest of the allowed downtime is for the last pages. */
 const mostBufferShare = 2 / 3;
 const leastSavedMs = 500;
+/** Starting and ending a relay takes about a second, and its gain can be half of the predicted one. */
+const leastRelaySavedMs = 2_500;
 const leastTrialMs = 2_000;
 /** Idle processors that round to two threads. */
 const leastIdleForTwo = 1.5;
