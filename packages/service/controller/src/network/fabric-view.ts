@@ -146,15 +146,17 @@ export class FabricAccess implements FabricPlane {
     const awake = (devices: Iterable<readonly [string, string]>) => [...devices].filter(([name]) => !asleep.has(name));
     const tested = snapshot.hosts.flatMap(({ name }) => (asleep.has(name) ? [] : [name]));
     const { knowledge } = world;
+    // Judging the ports for each network on each host would block the controller of a large cluster for minutes.
+    const hasOnlyPackets = world.inventory.hosts.length > controllerLimits.watchedHosts;
     return {
       ...answer,
       matrix:
-        tested.length === 0
+        tested.length === 0 || (hasOnlyPackets && knowledge.readiness.size === 0)
           ? undefined
           : networkMatrix({
               knowledge,
               inventory: world.inventory,
-              fabric: answer.fabric,
+              fabric: hasOnlyPackets ? emptyFabric : answer.fabric,
               snapshot,
               hosts: tested,
               vms: placed,
