@@ -34,7 +34,7 @@ export interface JudgedPlan extends Pick<BatchPlan, "blocked" | "links" | "netwo
   readonly addedBps: number;
 }
 
-/** The worst answer among the VMs of a plan. Loads and trombones are those of all migrations together. */
+/** Returns the worst result of any VM in a plan. Link loads and trombones are summed over all migrations. */
 export function planFacts({
   moves,
   blocked,

@@ -122,7 +122,7 @@ const storedNumber = (shown: number, spec: FieldSpec): number => rounded(shown /
 
 const rounded = (value: number): number => Number(value.toPrecision(12));
 
-/** What a form field contains: lists as they are, everything else as text. */
+/** The value of a form field. Lists stay lists, and other values become text. */
 export type Draft = string | readonly string[];
 
 export function draftOf({ value }: Pick<Setting, "value">, spec: FieldSpec): Draft {

@@ -85,7 +85,7 @@ export function drawingOf(index: FabricIndex, matrix: NetworkMatrix | undefined,
   };
 }
 
-/** The matrix lists all networks. The map has room for those with a fault and those with the most VMs. */
+/** The map shows only a few networks: faulty ones first, then by number of VMs. */
 function shownNetworks(matrix: NetworkMatrix | undefined): readonly Network[] {
   const isFaulty = ({ cells }: Network): number => Number(cells.some(({ state }) => state === "missing"));
   return (matrix?.networks ?? [])

@@ -41,7 +41,7 @@ function beside(line: Line): { readonly at: Point; readonly side: string } {
   return { at: { x, y: Math.abs(dx) < labelWidth ? y - lift : y }, side: "above" };
 }
 
-/** An arrow is beyond the middle, so that those of both directions fit on one link. */
+/** Arrows are drawn past the middle of a link, so that opposite arrows do not overlap. */
 function arrowOn({ from, to }: Line): string {
   const { x, y } = pointOn({ from, to }, 0.66);
   return `translate(${x} ${y}) rotate(${(Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI})`;

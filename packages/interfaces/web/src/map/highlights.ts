@@ -1,4 +1,4 @@
-/** What stands out on the map: missing networks, trombones, migrations and full links. Everything else stays grey. */
+/** Chooses the highlights of the map: missing networks, trombones, migrations and full links. Everything else stays grey. */
 import { busyLinks, flowPath, linkId, memoryPath, possibleCrossings } from "@trunkline/fabric";
 import type { FabricIndex, Flow, Placement, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { migrationNetworkId } from "@trunkline/migration";
@@ -152,7 +152,7 @@ export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly 
       const targets = at === 0 ? [...new Set(own.map((copy) => copy.target))] : [];
       const to = targets.length > 2 ? plural(targets.length, "host") : listText(targets);
       const text = own.length === 1 ? `${name} → ${target} ${note}` : `${own.length} VMs migrate\nto ${to}`;
-      // The map has either the links of the switches, or those of the migration network.
+      // The map draws either switch links or links to the migration network.
       const arrows = [
         ...possibleCrossings(memoryPath(index, source, target)),
         { link: networkLink({ id: migrationNetworkId }, source), from: source },

@@ -160,8 +160,8 @@ async function withTrial(
 }
 
 /**
- * Uses the VM's broadcasts if it answers nobody.
- * @param early a test right after the switch-over. It counts only if it passed, because the path may not have been ready.
+ * Falls back to a broadcast test if the VM answers no ping.
+ * @param early results from just after the switch-over. A failed test is repeated, because the path may not have been ready.
  */
 async function reachOf(
   world: InformedWorld,
