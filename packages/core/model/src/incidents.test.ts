@@ -27,3 +27,8 @@ it("an incident is acknowledged only if all its alarms are", () => {
   expect(incidentsOf([{ ...a, acknowledged }, c])[0]?.acknowledged).toBeUndefined();
   expect(incidentsOf([a, c].map((one) => ({ ...one, acknowledged })))[0]?.acknowledged).toBe(acknowledged);
 });
+
+it("other alarms with one ID are not a failover", () => {
+  const other: Alarm = { ...a, kind: "vm-unprotected", failedHost: undefined };
+  expect(incidentsOf([other, other])).toEqual([other, other]);
+});

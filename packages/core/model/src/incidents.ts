@@ -13,7 +13,7 @@ export const incidentsOf = (alarms: readonly Alarm[]): readonly Incident[] =>
   [...grouped(alarms, ({ id, failedHost }) => (failedHost === undefined ? id : `failover:${failedHost}`))].flatMap(
     ([id, parts]): readonly Incident[] => {
       const [first] = parts;
-      if (first === undefined || parts.length === 1) return parts;
+      if (first?.failedHost === undefined || parts.length === 1) return parts;
       const { kind, severity, failedHost: host } = first;
       const title = `failover of ${host}: ${countText(parts.length, "VM")} restarted on other hosts`;
       const why = parts.map((part) => part.title).join("; ");

@@ -168,7 +168,7 @@ function uplinkOf({ checks, predicted, network, measured = null }: Judged): Answ
   if (capacityBps === null) return { ...unknown(`${link}, of unknown capacity`, steps.capacity), figure };
   const where = `${link} (${rateText(capacityBps)})`;
   if (beforeBps === null)
-    return { ...unknown(`${where}; other traffic is not measured yet`, steps.controller), figure };
+    return { ...unknown(`${where}; no controller has measured other traffic yet`, steps.controller), figure };
   if (worst !== undefined) return { ...unknown(worst.message, worst.fix ?? steps.switches), figure };
   return {
     severity: peakBps >= capacityBps || !predicted.converges ? "warn" : "pass",

@@ -17,6 +17,8 @@ export interface DoubledVm {
   readonly vm: VmId;
   readonly name: string;
   readonly hosts: readonly HostName[];
+  /** The hosts whose copy is paused. */
+  readonly pausedOn: readonly HostName[];
   /** The host on which the VM was observed first. Absent: unknown. */
   readonly firstHost?: HostName | undefined;
 }

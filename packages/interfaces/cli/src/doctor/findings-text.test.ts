@@ -25,6 +25,8 @@ it("passed checks and the details of the lab appear only in verbose output", () 
     { ...unreachable, name: "kvm2", state: "ok", message: "answers" },
     { area: "lab", name: "qemu", state: "missing", isNeeded: false, message: "not installed" },
   ];
-  expect(findingsText(findings)).toMatch(/no login\n\n1 of 3 checks pass.*\nonly the lab needs: qemu\n/);
+  expect(findingsText(findings)).toMatch(
+    /no login\n\n1 of 3 checks pass.*\nmissing here, but needed only by trunkline lab: qemu\n/,
+  );
   expect(findingsText(findings, true)).toMatch(/no login[^]*answers[^]*not installed/);
 });

@@ -14,7 +14,7 @@ export function findingsText(findings: readonly Finding[], verbose = false): str
   const ofLab = open.filter(({ area }) => area === "lab").map(({ name }) => name);
   const summary = [
     `${findings.length - open.length} of ${findings.length} checks pass; --verbose lists all`,
-    ...(ofLab.length === 0 ? [] : [`only the lab needs: ${ofLab.join(", ")}`]),
+    ...(ofLab.length === 0 ? [] : [`missing here, but needed only by trunkline lab: ${ofLab.join(", ")}`]),
   ];
   return [...blocks, [...(verbose ? [] : summary), verdictOf(findings)].join("\n")].join("\n\n");
 }

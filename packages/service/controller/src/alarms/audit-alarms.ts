@@ -27,20 +27,26 @@ export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: Audi
   ];
 }
 
-const thenCheck = "Then stop the other one, and check the file systems on the disk before you trust them";
+const thenCheck =
+  "Then stop the other one, and check the file systems on the disk before you trust them. The steps are in: trunkline help recover";
 
 /** Advises to pause, because nothing proves which copy has the wanted data, and a pause can be undone. */
-function runsTwice({ vm, name, hosts, firstHost }: DoubledVm): Untitled {
-  const later = hosts.filter((host) => host !== firstHost);
+function firstStep({ vm, hosts, pausedOn, firstHost }: DoubledVm): string {
+  const origin = firstHost === undefined ? "" : `It ran on ${firstHost} first. `;
+  const running = hosts.filter((host) => !pausedOn.includes(host));
+  if (running.length < 2) return `${origin}It is paused on ${listText(pausedOn)}`;
   const pause = commandLine`virsh suspend ${vm}`;
-  const first =
-    firstHost === undefined
-      ? `Pause all copies but one at once, each on its host: ${pause}`
-      : `It ran on ${firstHost} first. Pause the copy on ${listText(later)} at once, on that host: ${pause}`;
+  if (firstHost === undefined) return `Pause all copies but one at once, each on its host: ${pause}`;
+  const later = running.filter((host) => host !== firstHost);
+  return `${origin}Pause the copy on ${listText(later)} at once, on that host: ${pause}`;
+}
+
+function runsTwice(doubled: DoubledVm): Untitled {
+  const { vm, name, hosts } = doubled;
   return {
     ...critical("vm-runs-twice", vm),
     title: `${name} runs on ${listText(hosts)} at the same time`,
-    why: `copies that write to one disk destroy its data. ${first}. Decide which copy to keep. ${thenCheck}`,
+    why: `copies that write to one disk destroy its data. ${firstStep(doubled)}. Decide which copy to keep. ${thenCheck}`,
     since: null,
     vm,
     vms: [name],

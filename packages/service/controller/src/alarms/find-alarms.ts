@@ -162,7 +162,7 @@ function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
 }
 
 /** Returns alarms about failover that would not work. Skips silent hosts, which have their own alarm. */
-function weakFailover({ failover, snapshot, restarts }: AlarmSources): readonly Untitled[] {
+function weakFailover({ failover, snapshot, restarts, audit }: AlarmSources): readonly Untitled[] {
   if (failover === undefined || failover.automation === "off") return [];
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
   const leases = (failover.protection ?? []).flatMap(({ host, leaseProblem: why }) => {
@@ -183,16 +183,19 @@ function weakFailover({ failover, snapshot, restarts }: AlarmSources): readonly 
   const { unprotected = [] } = failover;
   const lasting = unprotected.filter(({ vm }) => !fresh.has(vm));
   const isSettling = unprotected.length > 0 && lasting.length === 0;
+  const doubled = new Set(audit?.doubled.map(({ vm }) => vm));
   return [
     ...leases,
-    ...lasting.map(({ vm, name, host, why }) => ({
-      ...warning("vm-unprotected", vm),
-      title: `${name} would not restart if ${host} fails`,
-      why,
-      since: null,
-      vm,
-      host,
-    })),
+    ...lasting
+      .filter(({ vm }) => !doubled.has(vm))
+      .map(({ vm, name, host, why }) => ({
+        ...warning("vm-unprotected", vm),
+        title: `${name} would not restart if ${host} fails`,
+        why,
+        since: null,
+        vm,
+        host,
+      })),
     ...ofVerdict(capacity, failover.reserve?.verdict),
     // A manual failover is the operator's choice.
     ...(failover.automation === "automatic" && !isSettling ? ofVerdict(protection, failover.verdict) : []),

@@ -22,7 +22,7 @@ export function changesOf(before: HostReading, after: HostReading): readonly Clu
     const known = left.get(vm.id);
     left.delete(vm.id);
     if (known === undefined) events.push(vmEvent(name, vm, "appeared"));
-    else if (known.power === "paused" && vm.power === "running")
+    else if (known.power === "paused" && known.reason !== "starting-up" && vm.power === "running")
       events.push({ ...vmEvent(name, vm, "power"), isResumed: true });
     else if (known.power !== vm.power) events.push(vmEvent(name, vm, "power"));
   }

@@ -107,7 +107,7 @@ it("a silent host has no witnesses if its VMs may still be connected through a n
   expect(await look({ devices: cardForVms })).toEqual({
     signs: [],
     witnesses: 0,
-    whyBlind: `no address behind the network card eno2 could be checked. ${nextStep}`,
+    whyBlind: `its VMs may still use the network card eno2, which has no address to ping. ${nextStep}`,
   });
   const ping = (address: string) => (address === "10.0.20.1" ? notPermitted : unanswered);
   expect(await look({ devices: networkForMemory, ping })).toMatchObject({ witnesses: 0 });

@@ -96,7 +96,7 @@ function whyTooFew({ host, address, network, results }: PeerPings, counted: read
   const hidden = cards.length === 1 ? [] : cards.filter((card) => !behind.has(card));
   return hidden.length === 0
     ? null
-    : withFix(`no address behind the network card ${hidden.join(", ")} could be checked`);
+    : withFix(`its VMs may still use the network card ${hidden.join(", ")}, which has no address to ping`);
 }
 
 function blindText({ host }: PeerPings, blind: readonly PingResult[]): string {

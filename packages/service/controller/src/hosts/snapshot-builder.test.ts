@@ -156,6 +156,15 @@ describe("changes between two readings", () => {
     ]);
   });
 
+  test.each([
+    ["starting-up", false],
+    ["user", true],
+  ] as const)("tell a start from a resume: paused for the reason %s", (reason, isResumed) => {
+    const paused = read(answer(1_000, [vm(1, { power: "paused", reason })]));
+    const events = changesOf(paused, withAnswer(paused, host, answer(2_000, [vm(1)])));
+    expect(events.map((event) => "isResumed" in event)).toEqual([isResumed]);
+  });
+
   test("contain only the host after its first answer", () => {
     expect(changesOf(unasked(host), up)).toEqual([{ kind: "host-reach", host: "h1", reach: { kind: "up" } }]);
   });

@@ -2,7 +2,7 @@
 import { networksOfNic } from "@trunkline/migration";
 import type { PlacedVm } from "@trunkline/migration";
 import { holdsMemory, messageOf } from "@trunkline/model";
-import type { HostName, Snapshot } from "@trunkline/model";
+import type { HostName, Snapshot, VmId } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import type { ServiceLog, Store } from "@trunkline/ports";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
@@ -41,23 +41,30 @@ export class ReadinessLoop {
   readonly #options: ReadinessLoopOptions;
   readonly #work = new SharedWork<void>();
   #last = { atMs: -Infinity, subjects: new Set<string>(), hasChanged: false };
+  #watching: AbortSignal | undefined;
 
   constructor(options: ReadinessLoopOptions) {
     this.#options = options;
   }
 
   async watch(signal: AbortSignal): Promise<void> {
-    const { world, log } = this.#options;
-    const poll = async (own: AbortSignal): Promise<void> => {
-      if (await this.#isDue(own)) await this.test(own);
-    };
-    const onError = (error: unknown): void => log.warn(`could not test the networks of the hosts: ${messageOf(error)}`);
-    await repeat(async () => await withOwnSignal(signal, poll), {
-      clock: world.clock,
+    this.#watching = signal;
+    await repeat(async () => await this.#testIf(async (own) => await this.#isDue(own)), {
+      clock: this.#options.world.clock,
       signal,
       pauseMs: limits.pollMs,
-      onError,
+      onError: (error) => this.#warn(error),
     });
+  }
+
+  /** A VM usually arrives in a missing network because the switch was repaired. The old result would report it as cut off. */
+  vmArrived(id: VmId, host: HostName): void {
+    const missing = Object.keys(this.#options.world.knowledge.readings.get(host)?.missingNetworks ?? {});
+    if (missing.length === 0) return;
+    this.#testIf(async (signal) => {
+      const arrived = (await this.#vms(signal)).filter(({ vm }) => vm.id === id);
+      return this.#networksOf(arrived).some((network) => missing.includes(network));
+    }).catch((error: unknown) => this.#warn(error));
   }
 
   /** The host may have booted with another configuration. */
@@ -87,6 +94,19 @@ export class ReadinessLoop {
     );
   }
 
+  async #testIf(isNeeded: (signal: AbortSignal) => Promise<boolean>): Promise<void> {
+    const isLarge = this.#options.world.inventory.hosts.length > controllerLimits.watchedHosts;
+    if (this.#watching?.aborted !== false || isLarge) return;
+    await withOwnSignal(this.#watching, async (own) => {
+      if (await isNeeded(own)) await this.test(own);
+    });
+  }
+
+  #warn(error: unknown): void {
+    if (this.#watching?.aborted === false)
+      this.#options.log.warn(`could not test the networks of the hosts: ${messageOf(error)}`);
+  }
+
   async #test(signal: AbortSignal): Promise<void> {
     const { world, migrations, observe } = this.#options;
     await observe(signal);
@@ -104,7 +124,6 @@ export class ReadinessLoop {
       world,
       settings: { testIntervalMs = 0 },
     } = this.#options;
-    if (world.inventory.hosts.length > controllerLimits.watchedHosts) return false;
     const { atMs, subjects, hasChanged } = this.#last;
     const ageMs = world.clock.nowMs() - atMs;
     if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;
@@ -113,15 +132,17 @@ export class ReadinessLoop {
 
   /** Returns the hosts, the networks, and the gaps that the checks of migrations have found. */
   #subjects(vms: readonly PlacedVm[]): readonly string[] {
-    const { bridges, packetTests } = this.#options.world.knowledge;
-    const networks = vms.flatMap(({ vm, host }) =>
-      vm.nics.flatMap((nic) => networksOfNic(nic, bridges.get(host), host, this.#options.world.inventory)),
-    );
-    return [
-      ...this.#hosts(),
-      ...networks.map(({ id }) => id),
-      `gaps ${[...packetTests.gaps.keys()].toSorted().join()}`,
-    ];
+    const { gaps } = this.#options.world.knowledge.packetTests;
+    return [...this.#hosts(), ...this.#networksOf(vms), `gaps ${[...gaps.keys()].toSorted().join()}`];
+  }
+
+  #networksOf(vms: readonly PlacedVm[]): readonly string[] {
+    const { knowledge, inventory } = this.#options.world;
+    return vms
+      .flatMap(({ vm, host }) =>
+        vm.nics.flatMap((nic) => networksOfNic(nic, knowledge.bridges.get(host), host, inventory)),
+      )
+      .map(({ id }) => id);
   }
 
   #hosts(): readonly HostName[] {

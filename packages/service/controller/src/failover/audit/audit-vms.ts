@@ -79,7 +79,8 @@ function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly Do
     if (first === undefined || second === undefined || isMigrating) return [];
     const hosts = active.map(({ host }) => host);
     const recorded = records.find(({ id }) => id === vm)?.host;
-    return [{ vm, name: first.name, hosts, firstHost: hosts.find((host) => host === recorded) }];
+    const pausedOn = active.flatMap(({ host, power }) => (power === "paused" ? [host] : []));
+    return [{ vm, name: first.name, hosts, pausedOn, firstHost: hosts.find((host) => host === recorded) }];
   });
 }
 

@@ -23,6 +23,13 @@ it.each(["automatic", "manual", "off"] as const)(
         expect(await verdictOf(played)).toBe("bad: more than one copy of web1 runs");
         await wait(played, 120);
         expect(cluster.runningOn("web1")).toEqual(["h1", "h2"]);
+        const { service } = played;
+        expect((await service.alarms.list(never)).filter(({ kind }) => kind === "vm-unprotected")).toEqual([]);
+        await cluster.connect("virsh").world.hypervisor(hostName("h2")).suspend(cluster.vm("web1").id, never);
+        await wait(played, 4);
+        expect(await vmAlarms(played)).toMatchObject([
+          { severity: "critical", why: expect.stringContaining("It ran on h1 first. It is paused on h2. Decide") },
+        ]);
         cluster.outsider.destroy("web1", "h2");
         await wait(played, 4);
         expect(await alarmLines(played)).toEqual([]);
