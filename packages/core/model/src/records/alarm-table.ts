@@ -162,7 +162,7 @@ export const alarmTable = [
   {
     kind: "trombone",
     severity: "warning",
-    when: "since a migration, the traffic of a manager's VM crosses to another site and back; needs sites and gateways from a fabric document",
+    when: "since a migration, the traffic of a manager's VM crosses to another site and back; needs sites, and a fabric document with gateways",
   },
   {
     kind: "vm-locked",

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { noHandoverRemark } from "@trunkline/model";
+import { noPrediction } from "@trunkline/scheduler";
 import { ProgressBar } from "./progress-bar.ts";
 import { progressPrinter } from "./progress.ts";
 
@@ -44,6 +45,14 @@ it("a terminal gets one bar with the remaining time, which fits its width and di
   expect(text().split("\r").at(-1)).toBe("  ███████░░░░░░░░  50 %, 50 s left  copying\u001B[K");
   printer.end();
   expect(text().split("\r").at(-1)).toBe("\u001B[K");
+});
+
+it("unused memory at the start does not shorten the remaining time", () => {
+  const { printer, text } = printerFor({ isTTY: true });
+  printer.checked([], { ...noPrediction, totalMs: 70_000, converges: true });
+  const memory = { memoryTotalBytes: 100, memoryRemainingBytes: 60, memorySentBytes: 2 };
+  printer.progress({ ...memory, elapsedMs: 2_000, round: 1, rateBps: 8 });
+  expect(text()).toContain("40 %, 60 s left");
 });
 
 it("no remaining time is promised while the guest changes memory faster than it is sent", () => {

@@ -115,7 +115,10 @@ function remainingMs(transfer: Transfer, prediction: Prediction | undefined): nu
   if (prediction?.converges === false) return undefined;
   const measuredMs = extrapolatedMs(copiedRatio(transfer), elapsedMs);
   const predictedMs = (prediction?.totalMs ?? 0) - elapsedMs;
-  return predictedMs > 0 ? Math.min(predictedMs, measuredMs ?? predictedMs) : measuredMs;
+  if (predictedMs <= 0) return measuredMs;
+  // If unused memory came first, the pace so far is far too high.
+  const atRateMs = rateBps > 0 ? (memoryRemainingBytes * 8_000) / rateBps : 0;
+  return Math.min(predictedMs, Math.max(atRateMs, measuredMs ?? predictedMs));
 }
 
 function transferText(transfer: Transfer): string {

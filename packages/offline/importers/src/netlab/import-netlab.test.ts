@@ -157,6 +157,24 @@ describe("import from netlab", () => {
     ]);
   });
 
+  it.each([
+    ["p2p", 1],
+    ["tunnel", 0],
+  ])("makes a segment for a routed link, unless it is a tunnel: %s", (type, count) => {
+    const ends = ["a", "b"].map((node, at) => ({
+      node,
+      ifname: "e1",
+      linkindex: 1,
+      type,
+      ipv4: `10.9.0.${at + 1}/30`,
+    }));
+    const { fabric } = importNetlab({
+      nodes: Object.fromEntries(ends.map((end) => [end.node, { device: "frr", interfaces: [end] }])),
+      links: [{ linkindex: 1, type, prefix: { ipv4: "10.9.0.0/30" }, interfaces: ends }],
+    });
+    expect(fabric.segments).toHaveLength(count);
+  });
+
   it("marks learned routes as unread if a device also has static routes", () => {
     const { nodes, ...rest } = input() as { nodes: Record<string, { interfaces: { ipv4?: unknown }[] }> };
     const [name, leaf] = Object.entries(nodes).find(([, { interfaces }]) =>

@@ -123,6 +123,7 @@ function vrfOf(topology: NetlabTopology, link: NetlabLink): string | undefined {
 }
 
 function routedSubnets(topology: NetlabTopology, link: NetlabLink): readonly string[] | undefined {
+  if (link.type === "tunnel") return undefined;
   if (link.ends.some(({ vlans }) => vlans.access !== undefined || vlans.trunk !== undefined)) return undefined;
   if (link.lagParent === undefined) return link.ends.some(({ isRouted }) => isRouted) ? link.subnets : undefined;
   const groups = link.ends.flatMap(({ node }) => groupOf(topology.nodes.get(node), link) ?? []);

@@ -129,7 +129,10 @@ export class StandbyController {
     if (!canSleepAndWake(this.#options.world, host))
       throw new TrunklineError("power.no-way", `no power control can turn ${host} off and wake it`);
     const against = await this.#options.power.against(host);
-    if (against !== null) throw new TrunklineError("power.needed", `${host} must stay on: ${against}`);
+    if (against !== null)
+      throw new TrunklineError("power.needed", `${host} must stay on: ${against}`, {
+        hint: `See the reasons with: ${commandLine`trunkline standby explain ${host}`}`,
+      });
     const serving = isForced
       ? null
       : whyServing(await this.#options.power.services.ask(host, this.#abortController.signal));
