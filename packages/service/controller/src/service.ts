@@ -661,12 +661,7 @@ export class Service implements ControlPlane {
   #observed(events: readonly ClusterEvent[]): void {
     const { queue, diskQueue, hosts, managed, maintenance, questions } = this.#parts;
     for (const event of events)
-      if (
-        event.kind === "vm" &&
-        (event.change === "appeared" || (event.change === "power" && event.power === "running"))
-      )
-        this.readiness.vmArrived(event.vm, event.host);
-      else if (event.kind === "host-reach") {
+      if (event.kind === "host-reach") {
         if (clusterOfHost(managed.world, event.host) !== undefined) {
           if (event.reach.kind === "up") queue.hostCameBack(event.host);
           continue;

@@ -15,8 +15,15 @@ export function problemsText(problems: readonly Pick<Alarm, "severity">[], verdi
   return verdicts.every(({ state, isOff }) => state === "good" || isOff === true) ? "no problems" : "no alarms";
 }
 
-export function connectedText(hosts: readonly HostObservation[]): string {
+export function connectedText(
+  hosts: readonly Pick<HostObservation, "reach" | "manager" | "maintenance" | "standby">[],
+): string {
   const up = hosts.filter(({ reach, manager }) => reach.kind === "up" && manager?.silentSince === undefined).length;
-  const asleep = hosts.filter(isInStandby).length;
-  return `${up} of ${countText(hosts.length, "host")} connected${asleep === 0 ? "" : `, ${asleep} in standby`}`;
+  const awake = hosts.filter((host) => !isInStandby(host));
+  const others = Object.entries({
+    "entering maintenance": awake.filter(({ maintenance }) => maintenance === "entering").length,
+    "in maintenance": awake.filter(({ maintenance }) => maintenance === "in").length,
+    "in standby": hosts.length - awake.length,
+  }).flatMap(([state, count]) => (count === 0 ? [] : [`${count} ${state}`]));
+  return [`${up} of ${countText(hosts.length, "host")} connected`, ...others].join(", ");
 }

@@ -68,7 +68,7 @@ function statusText(summary: string, status: Status, isEmbedded: boolean): Lines
     verdicts.map((one) => verdictLine(one.subject, one)),
     [
       isEmbedded ? "No controller runs. Settings and automation need one: trunkline serve --detach" : [],
-      nextStepLines(step ?? undefined),
+      problems.some(({ severity }) => severity === "critical") ? [] : nextStepLines(step ?? undefined),
     ],
   ]);
 }

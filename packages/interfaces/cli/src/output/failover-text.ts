@@ -127,7 +127,7 @@ function nextText(
   if (by === "person") return "";
   if (by === "lease")
     return `  the VMs of ${host} restart when its lease is dead, unless it answers or other hosts reach it`;
-  return `  ${host} will be powered off in ${Math.max(0, fenceAfterMs / 1_000 - secondsSince(silentSince, now))} s, unless it answers or other hosts reach it`;
+  return `  ${host} will be powered off in ${Math.max(0, fenceAfterMs / 1_000 - secondsSince(silentSince, now))} s, unless it answers, other hosts reach it, or it is proven off before`;
 }
 
 const secondsSince = (at: string, now: string): number =>

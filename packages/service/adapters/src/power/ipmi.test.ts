@@ -45,7 +45,9 @@ it.each([
 ])("reads the UUID of the controller's machine with ipmitool %s", async (_, guid) => {
   const { state, machineUuid = "" } = await control(guid).read(never);
   expect([state, isSameMachine(machineUuid, hostUuid)]).toEqual(["on", true]);
-  expect(await control(guid).check(never, hostUuid)).toMatchObject([{ rule: "power-answers", severity: "pass" }]);
+  expect(await control(guid).check(never, hostUuid)).toMatchObject([
+    { rule: "power-answers", severity: "pass", message: expect.stringContaining("UUID matches") },
+  ]);
 });
 
 it("blocks a controller that belongs to another machine, with all ipmitool releases", async () => {

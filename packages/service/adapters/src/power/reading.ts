@@ -82,7 +82,9 @@ export async function checksOfAnswer(
     const message = `${method} reports the power state "${reading.state}", but ${host} is running${why}`;
     return [{ ...answers, severity: "block", message, fix }];
   }
-  const pass: CheckResult = { ...answers, severity: "pass", message: `${method} reports that ${host} is on` };
+  const isIdentified = reading.machineUuid !== undefined && hostUuid !== undefined;
+  const message = `${method} reports that ${host} is on${isIdentified ? ", and the machine's UUID matches" : ""}`;
+  const pass: CheckResult = { ...answers, severity: "pass", message };
   if (reading.isUnidentified !== true) return [pass];
   return [pass, { ...identity, severity: "warn", message: unidentifiedText(host, method), fix: unidentifiedFix }];
 }

@@ -43,7 +43,7 @@ export class Autostarts {
     await seen.load();
     await this.#inTurn(host, async () => {
       const known = seen.get(id);
-      const isOwn = known?.host === host && this.#startedByController()(known);
+      const isOwn = known?.host === host && this.startedByController()(known);
       await this.#assign({ id, host }, !isOn ? "nobody" : isOwn ? "controller" : "host", signal);
     });
   }
@@ -96,7 +96,7 @@ export class Autostarts {
     const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
     const isAutomatic = config.automation === "automatic";
     const due = seen.all().filter((vm) => up.has(vm.host) && (isAutomatic || vm.startsWithHost || vm.hostStartsIt));
-    const isOwn = this.#startedByController();
+    const isOwn = this.startedByController();
     const align = async (host: HostName, vms: readonly LastSeenVm[]): Promise<void> =>
       await this.#inTurn(host, async () => await this.#align(host, vms, isOwn, signal));
     await askHosts(due, { hostsAtOnce: limits.autostartHostsAtOnce, clock: world.clock }, align, signal);
@@ -150,7 +150,7 @@ export class Autostarts {
   }
 
   /** The controller cannot start its own VM or the VMs that it needs, and never starts VMs of another manager. */
-  #startedByController(): (vm: LastSeenVm) => boolean {
+  startedByController(): (vm: LastSeenVm) => boolean {
     const { world, config, seen } = this.#options;
     if (config.automation !== "automatic") return () => false;
     const own = seen.all().flatMap((vm) => (isOwnVm(world, vm) ? [vm.name] : []));

@@ -22,6 +22,8 @@ import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import type { StartGuard } from "./audit/start-guard.ts";
+import type { Autostarts } from "./autostarts.ts";
+import { duplicateRisk } from "./host-starters.ts";
 import type { HostStarters } from "./host-starters.ts";
 import { observationOf } from "./last-seen.ts";
 import { RestartChecks, isCheckedByPlacement } from "./restart-checks.ts";
@@ -51,6 +53,7 @@ export interface FailoverPlansOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
   readonly guard: StartGuard;
   readonly starters: HostStarters;
+  readonly autostarts: Pick<Autostarts, "startedByController">;
   readonly isBootVerified: (host: HostName) => boolean;
   readonly tryFencing: (host: HostName, signal: AbortSignal) => Promise<void>;
 }
@@ -241,7 +244,7 @@ export class FailoverPlans {
     if (isUp && config.automation === "automatic") await tryFencing(host, signal);
     const unattended = isUp ? await this.#whyUnattended(host, vms, signal) : null;
     const held = new Map<VmId, string | null>();
-    for (const { id } of vms) held.set(id, unattended ?? (await whyHeld(this.#options, { vm: id, from: host })));
+    for (const { id } of vms) held.set(id, unattended ?? (await this.#whyHeld(id, host, isUp)));
 
     const answers = new Map(
       [...(this.#answers.get(host) ?? [])].filter(([, { untilMs }]) => untilMs > world.clock.nowMs()),
@@ -280,6 +283,15 @@ export class FailoverPlans {
     const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held, this.#options.starters.caveat([host])) };
     if (isUp) this.#plans.set(host, plan);
     return plan;
+  }
+
+  async #whyHeld(vm: VmId, from: HostName, isUp: boolean): Promise<string | null> {
+    const { seen, autostarts } = this.#options;
+    const why = await whyHeld(this.#options, { vm, from });
+    const known = seen.get(vm);
+    const isTemporary =
+      isUp && why === duplicateRisk(from) && known !== undefined && autostarts.startedByController()(known);
+    return isTemporary ? `${why}; wait a minute for the controller to take this autostart over` : why;
   }
 
   async #answer(

@@ -105,6 +105,7 @@ export class Failover implements FailoverPlane {
     this.autostarts = new Autostarts({ ...options, seen, isBootHandled: isBootVerified });
     this.#plans = new FailoverPlans({
       ...options,
+      autostarts: this.autostarts,
       seen,
       guard,
       starters,

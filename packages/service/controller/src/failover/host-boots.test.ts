@@ -125,6 +125,20 @@ it("a start that keeps failing after a boot raises an alarm, and succeeds when i
   });
 });
 
+it.each([
+  [[], true],
+  [["auto"], false],
+])("with keepAutostart %j, the plan says whether a hold for autostart will end", async (keepAutostart, willEnd) => {
+  await phasesOf(async ({ configure, clock, service }) => {
+    configure({ automation: "manual" });
+    await clock.sleep(21_000, never);
+    configure({ automation: "automatic", keepAutostart });
+    const { restarts } = await service.hostPlans.failover(h1, never);
+    const held = restarts.find(({ name }) => name === "auto")?.held;
+    expect(held?.includes("wait a minute")).toBe(willEnd);
+  }, site);
+});
+
 const runsIn = ({ world, cluster }: Played, vm: string): void =>
   void Object.assign(world, { ownMachine: { bootId: "own", namespace: "own", productUuid: cluster.vm(vm).id } });
 

@@ -4,7 +4,15 @@
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
-import type { EarlierChecks, HostNetworking, HostReadiness, Known, NetworkTest, VlanProof } from "@trunkline/migration";
+import type {
+  EarlierChecks,
+  HostNetworking,
+  HostReadiness,
+  Known,
+  NetworkTest,
+  PlacedVm,
+  VlanProof,
+} from "@trunkline/migration";
 import type {
   FoundGateway,
   HostName,
@@ -13,6 +21,7 @@ import type {
   ManagedHostNetwork,
   SwitchStatus,
   TrafficHistory,
+  VmId,
 } from "@trunkline/model";
 import type { Clock, DeviceReading, HostLink, World } from "@trunkline/ports";
 import { RecentMap } from "./recent-map.ts";
@@ -70,6 +79,8 @@ export class Knowledge {
   readonly readiness = new Map<HostName, HostReadiness>();
   /** Counts the changes of `readiness`. Results that depend on it are outdated by each change. */
   readinessVersion = 0;
+  /** The copies of each VM at the last regular test. Undefined: this process has not tested yet. */
+  testedPlaces: ReadonlyMap<VmId, readonly PlacedVm[]> | undefined;
   /** Why the disks of a host count as slow. Each measurement replaces the map. */
   slowDisks: ReadonlyMap<HostName, string> = new Map();
   /** The network at its last regular reading, without VMs. */
@@ -147,6 +158,10 @@ export class Knowledge {
   /** Of an earlier process, only the missing networks are known. */
   networkTest(host: HostName, network: string): NetworkTest | undefined {
     return (this.readiness.get(host)?.networks ?? this.readings.get(host)?.missingNetworks)?.[network];
+  }
+
+  hasArrivedSinceTest({ vm, host }: PlacedVm): boolean {
+    return this.testedPlaces !== undefined && this.testedPlaces.get(vm.id)?.some((one) => one.host === host) !== true;
   }
 
   recordReadiness(host: HostName, readiness: HostReadiness): void {

@@ -2,9 +2,11 @@
 import type { Fabric } from "@trunkline/fabric";
 import { cellState, migrationNetworkId, notTested, usedNetworks } from "@trunkline/migration";
 import type { CellState, PlacedVm } from "@trunkline/migration";
+import { listText } from "@trunkline/model";
 import type { HostName, Inventory, MatrixCell, MatrixRow, NetworkMatrix, Snapshot } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
 import type { Knowledge } from "../knowledge/knowledge.ts";
+import { controllerLimits } from "../limits.ts";
 
 export interface MatrixSources {
   readonly knowledge: Knowledge;
@@ -17,6 +19,7 @@ export interface MatrixSources {
 
 export function networkMatrix({ knowledge, inventory, fabric, snapshot, hosts, vms }: MatrixSources): NetworkMatrix {
   const { bridges } = knowledge;
+  const isWatched = inventory.hosts.length <= controllerLimits.watchedHosts;
   const rules = new RuleIndex(snapshot, []);
   const down = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "unreachable" ? [name] : [])));
   const cellOf = (
@@ -37,8 +40,16 @@ export function networkMatrix({ knowledge, inventory, fabric, snapshot, hosts, v
         cellState({ fabric, bridges, network, host, test: knowledge.networkTest(host, id) }),
         users,
       );
-      const cutOff = cell.state === "missing" ? namesOf(users.filter((user) => user.host === host)) : [];
-      return cutOff.length === 0 ? cell : { ...cell, cutOff };
+      const there = cell.state === "missing" ? users.filter((user) => user.host === host) : [];
+      if (there.length === 0) return cell;
+      const isTestDue =
+        isWatched && cell.testedAt !== undefined && there.every((user) => knowledge.hasArrivedSinceTest(user));
+      return isTestDue
+        ? {
+            ...cell,
+            message: `a new test follows within seconds; the result before ${listText(namesOf(there))} arrived was: ${cell.message}`,
+          }
+        : { ...cell, cutOff: namesOf(there) };
     });
     return { id, label, vms: namesOf(users), cells };
   });

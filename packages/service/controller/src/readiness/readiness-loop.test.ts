@@ -136,21 +136,29 @@ test("a VM that cannot send is kept off the host, also after a lost shell and a 
 });
 
 test.each([
-  ["vm100", []],
-  ["vm101", [{ severity: "warning" }]],
-])("after a repair of VLAN 100, only a VM of that VLAN starts a test when it arrives: %s", async (vm, expected) => {
-  await play({ testIntervalMs: 0 }, async ({ service, cluster, lack, minutes, alarms }) => {
-    lack(h3, 100);
-    await service.readiness.test(never);
-    await minutes(2);
-    lack(h3);
-    cluster.outsider.destroy(vm, "h1");
-    cluster.outsider.startOldDefinition(vm, h3);
-    await minutes(1);
-    expect(cluster.runningOn(vm)).toEqual([h3]);
-    expect(await alarms()).toMatchObject(expected);
-  });
-});
+  ["vm100", [], ["warning", undefined]],
+  ["vm100", [100], ["warning", "critical"]],
+  ["vm101", [], ["warning"]],
+])(
+  "%s arrives where VLAN 100 was missing, and now %j is: the alarm follows a new test",
+  async (vm, lacking, expected) => {
+    await play({ testIntervalMs: 0 }, async ({ service, cluster, lack, minutes, alarms }) => {
+      lack(h3, 100);
+      await service.readiness.test(never);
+      await minutes(2);
+      lack(h3, ...lacking);
+      const severities = new Set([(await alarms())[0]?.severity]);
+      cluster.outsider.destroy(vm, "h1");
+      cluster.outsider.startOldDefinition(vm, h3);
+      for (let poll = 0; poll < 30; poll += 1) {
+        await service.fabric.readWithHosts(never);
+        severities.add((await alarms())[0]?.severity);
+        await minutes(1 / 60);
+      }
+      expect([...severities]).toEqual(expected);
+    });
+  },
+);
 
 test("a host that cannot be tested is not good, and raises no alarm", async () => {
   await play({}, async ({ withoutShell, minutes, alarms, verdict }) => {

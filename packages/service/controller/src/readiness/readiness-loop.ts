@@ -1,8 +1,8 @@
 /** Tests all hosts when a host or a network is new, after a boot or a wake-up, at an interval, and on request. */
 import { networksOfNic } from "@trunkline/migration";
 import type { PlacedVm } from "@trunkline/migration";
-import { holdsMemory, messageOf } from "@trunkline/model";
-import type { HostName, Snapshot, VmId } from "@trunkline/model";
+import { grouped, holdsMemory, messageOf } from "@trunkline/model";
+import type { HostName, Snapshot } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import type { ServiceLog, Store } from "@trunkline/ports";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
@@ -41,30 +41,23 @@ export class ReadinessLoop {
   readonly #options: ReadinessLoopOptions;
   readonly #work = new SharedWork<void>();
   #last = { atMs: -Infinity, subjects: new Set<string>(), hasChanged: false };
-  #watching: AbortSignal | undefined;
 
   constructor(options: ReadinessLoopOptions) {
     this.#options = options;
   }
 
   async watch(signal: AbortSignal): Promise<void> {
-    this.#watching = signal;
-    await repeat(async () => await this.#testIf(async (own) => await this.#isDue(own)), {
-      clock: this.#options.world.clock,
+    const { world, log } = this.#options;
+    const poll = async (own: AbortSignal): Promise<void> => {
+      if (await this.#isDue(own)) await this.test(own);
+    };
+    const onError = (error: unknown): void => log.warn(`could not test the networks of the hosts: ${messageOf(error)}`);
+    await repeat(async () => await withOwnSignal(signal, poll), {
+      clock: world.clock,
       signal,
       pauseMs: limits.pollMs,
-      onError: (error) => this.#warn(error),
+      onError,
     });
-  }
-
-  /** A VM usually arrives in a missing network because the switch was repaired. The old result would report it as cut off. */
-  vmArrived(id: VmId, host: HostName): void {
-    const missing = Object.keys(this.#options.world.knowledge.readings.get(host)?.missingNetworks ?? {});
-    if (missing.length === 0) return;
-    this.#testIf(async (signal) => {
-      const arrived = (await this.#vms(signal)).filter(({ vm }) => vm.id === id);
-      return this.#networksOf(arrived).some((network) => missing.includes(network));
-    }).catch((error: unknown) => this.#warn(error));
   }
 
   /** The host may have booted with another configuration. */
@@ -94,19 +87,6 @@ export class ReadinessLoop {
     );
   }
 
-  async #testIf(isNeeded: (signal: AbortSignal) => Promise<boolean>): Promise<void> {
-    const isLarge = this.#options.world.inventory.hosts.length > controllerLimits.watchedHosts;
-    if (this.#watching?.aborted !== false || isLarge) return;
-    await withOwnSignal(this.#watching, async (own) => {
-      if (await isNeeded(own)) await this.test(own);
-    });
-  }
-
-  #warn(error: unknown): void {
-    if (this.#watching?.aborted === false)
-      this.#options.log.warn(`could not test the networks of the hosts: ${messageOf(error)}`);
-  }
-
   async #test(signal: AbortSignal): Promise<void> {
     const { world, migrations, observe } = this.#options;
     await observe(signal);
@@ -114,7 +94,11 @@ export class ReadinessLoop {
     const version = world.knowledge.readinessVersion;
     // A test that fails is repeated as soon as one with a changed result.
     this.#last = { atMs: world.clock.nowMs(), subjects: new Set(this.#subjects(vms)), hasChanged: true };
-    await testHosts(world, { hosts, vms, migrations }, signal);
+    try {
+      await testHosts(world, { hosts, vms, migrations }, signal);
+    } finally {
+      world.knowledge.testedPlaces = grouped(vms, ({ vm }) => vm.id);
+    }
     this.#last.hasChanged = version !== world.knowledge.readinessVersion;
     this.tested.emit();
   }
@@ -124,24 +108,37 @@ export class ReadinessLoop {
       world,
       settings: { testIntervalMs = 0 },
     } = this.#options;
+    if (world.inventory.hosts.length > controllerLimits.watchedHosts) return false;
     const { atMs, subjects, hasChanged } = this.#last;
     const ageMs = world.clock.nowMs() - atMs;
     if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;
-    return this.#subjects(await this.#vms(signal)).some((subject) => !subjects.has(subject));
+    const vms = await this.#vms(signal);
+    return this.#subjects(vms).some((subject) => !subjects.has(subject)) || vms.some((vm) => this.#isNewInGap(vm));
+  }
+
+  /** A VM usually arrives in a missing network because the switch was repaired. */
+  #isNewInGap(placed: PlacedVm): boolean {
+    const { knowledge } = this.#options.world;
+    return (
+      knowledge.hasArrivedSinceTest(placed) &&
+      this.#networksOf(placed).some((id) => knowledge.networkTest(placed.host, id)?.state === "missing")
+    );
   }
 
   /** Returns the hosts, the networks, and the gaps that the checks of migrations have found. */
   #subjects(vms: readonly PlacedVm[]): readonly string[] {
     const { gaps } = this.#options.world.knowledge.packetTests;
-    return [...this.#hosts(), ...this.#networksOf(vms), `gaps ${[...gaps.keys()].toSorted().join()}`];
+    return [
+      ...this.#hosts(),
+      ...vms.flatMap((vm) => this.#networksOf(vm)),
+      `gaps ${[...gaps.keys()].toSorted().join()}`,
+    ];
   }
 
-  #networksOf(vms: readonly PlacedVm[]): readonly string[] {
+  #networksOf({ vm, host }: PlacedVm): readonly string[] {
     const { knowledge, inventory } = this.#options.world;
-    return vms
-      .flatMap(({ vm, host }) =>
-        vm.nics.flatMap((nic) => networksOfNic(nic, knowledge.bridges.get(host), host, inventory)),
-      )
+    return vm.nics
+      .flatMap((nic) => networksOfNic(nic, knowledge.bridges.get(host), host, inventory))
       .map(({ id }) => id);
   }
 

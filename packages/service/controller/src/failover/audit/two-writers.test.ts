@@ -25,7 +25,7 @@ it.each(["automatic", "manual", "off"] as const)(
         expect(cluster.runningOn("web1")).toEqual(["h1", "h2"]);
         const { service } = played;
         expect((await service.alarms.list(never)).filter(({ kind }) => kind === "vm-unprotected")).toEqual([]);
-        await cluster.connect("virsh").world.hypervisor(hostName("h2")).suspend(cluster.vm("web1").id, never);
+        await cluster.connect("virsh").world.hypervisor(hostName("h2")).suspend?.(cluster.vm("web1").id, never);
         await wait(played, 4);
         expect(await vmAlarms(played)).toMatchObject([
           { severity: "critical", why: expect.stringContaining("It ran on h1 first. It is paused on h2. Decide") },
