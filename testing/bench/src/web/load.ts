@@ -13,10 +13,15 @@ const quickLoad = { ...fullLoad, hosts: 100, vms: 2_000, visits: 3, typed: ["123
 
 export type Load = typeof fullLoad;
 
-/** @param wantedHosts the number of VMs per host stays the same. Skips numbers that no VM name contains. */
+/** @param wantedHosts the number of VMs per host stays the same. Shortens the typed numbers, so that a VM name contains them. */
 export function loadOf(isQuick: boolean, wantedHosts?: number): Load {
   const load = isQuick ? quickLoad : fullLoad;
   const hosts = wantedHosts ?? load.hosts;
   const vms = (hosts * fullLoad.vms) / fullLoad.hosts;
-  return { ...load, hosts, vms, typed: load.typed.filter((number) => Number(number) <= vms) };
+  return {
+    ...load,
+    hosts,
+    vms,
+    typed: load.typed.map((number) => (Number(number) <= vms ? number : number.slice(0, String(vms).length - 1))),
+  };
 }
