@@ -37,7 +37,7 @@ export interface DiskWriter {
   readonly host: HostName;
 }
 
-/** A VM that does not run, although nobody is known to have stopped it. */
+/** A VM that has stopped unexpectedly. */
 export interface DownVm {
   readonly vm: VmId;
   readonly name: string;

@@ -69,7 +69,7 @@ const meanings = {
   missing: "Missing VLAN or network",
 } as const;
 
-/** Explains only what the map shows at the moment. */
+/** The legend lists only the symbols that are currently on the map. */
 export function HighlightLegend({ highlights }: Emphasis) {
   const hasUntested = useTopology().drawing.links.some(({ isUnknown }) => isUnknown === true);
   return (

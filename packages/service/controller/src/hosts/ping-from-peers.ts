@@ -133,7 +133,7 @@ async function ping(world: InformedWorld, from: HostName, route: PingRoute, sign
     const isAlive = (await world.packets(from)?.isAlive(route, signal)) ?? unknown(noShell);
     return { from, address: route.to, isSeen: isAlive.known ? isAlive.value : isAlive.why };
   } catch (error) {
-    // The host that sends the ping may have been removed from the inventory meanwhile.
+    // The sending host may no longer be in the inventory.
     return { from, address: route.to, isSeen: messageOf(error) };
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What the controller knows about hosts and the network, beyond the snapshot. The last reading of a device stands in as
- * an assumption while the device cannot be read, so that a proven gap holds until a newer reading disproves it.
+ * Cached facts about hosts and the network that the snapshot does not contain. If a device cannot be read, its last
+ * reading is used. A missing VLAN therefore keeps blocking migrations until a new reading shows it.
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
@@ -102,7 +102,7 @@ export class Knowledge {
     this.#learned = { ...this.#learned, ...news };
   }
 
-  /** Records the ports that were read. Returns the earlier reading of those whose VLANs are unknown now. */
+  /** Stores the ports with known VLANs. For the other ports, returns their previous reading. */
   recordPorts({ name, ports }: FabricDevice, readAt = this.#clock.timestamp()): readonly FabricPort[] {
     const read = ports.filter(({ vlans }) => vlans.kind !== "unknown");
     const unread = new Set(ports.flatMap((port) => (port.vlans.kind === "unknown" ? [port.name] : [])));
