@@ -126,6 +126,7 @@ describe("hosts that sleep", () => {
         await clock.sleep(300_000, never);
         await expect(service.hosts.changePower(hostName("h1"), "standby", "ann")).rejects.toMatchObject({
           code: "power.needed",
+          hint: expect.stringContaining("trunkline standby explain h1"),
         });
       });
     },

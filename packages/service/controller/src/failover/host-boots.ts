@@ -153,8 +153,9 @@ export class HostBoots {
    */
   async #recordLosses(host: HostName, at: string, hasBooted: boolean): Promise<void> {
     const { seen, snapshot } = this.#options;
-    const present = new Set(snapshot().vms.map(({ id }) => id));
     const hasLostAll = !snapshot().vms.some((vm) => vm.host === host && seen.get(vm.id)?.host === host);
+    if (!hasBooted && !hasLostAll) return;
+    const present = new Set(snapshot().vms.map(({ id }) => id));
     if (hasBooted) await seen.hostWentDown(host);
     const changed = this.#stoppedOn(host).flatMap((vm) => {
       const isLost = vm.persistent && !present.has(vm.id);
@@ -184,12 +185,10 @@ export class HostBoots {
   /** Returns the records of the host's VMs that run nowhere. */
   #stoppedOn(host: HostName): readonly LastSeenVm[] {
     const { seen, snapshot, world } = this.#options;
-    const running = new Set(
-      snapshot().vms.flatMap((vm) => (ran(vm) && !isLeftByMove(vm) && !vm.isLastSeen ? [vm.id] : [])),
-    );
-    return seen
-      .all()
-      .filter((vm) => vm.host === host && !running.has(vm.id) && otherManager(vm, world.inventory) === undefined);
+    const stopped = new Map(seen.on(host).map((vm) => [vm.id, vm]));
+    for (const vm of snapshot().vms)
+      if (stopped.has(vm.id) && ran(vm) && !isLeftByMove(vm) && !vm.isLastSeen) stopped.delete(vm.id);
+    return [...stopped.values()].filter((vm) => otherManager(vm, world.inventory) === undefined);
   }
 
   #isInMaintenance(host: HostName): boolean {
