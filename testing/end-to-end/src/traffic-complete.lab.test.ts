@@ -44,13 +44,14 @@ describe.runIf(process.getuid?.() === 0)("traffic on complete hosts", { timeout:
     await admin.runs("setting", "set", "network.sampleIntervalMs", "15000");
     await admin.runs("setting", "set", "network.measureTraffic", "true");
     for (const vm of Object.keys(vms)) {
-      const error = async (): Promise<number> => {
-        const traffic = await trafficOf(vm);
-
-        const { sentBps = 0, receivedBps = 0 } = traffic.peers.find(({ name }) => name === peer) ?? {};
-        return Math.max(...[sentBps, receivedBps].map((bps) => Math.abs(bps / wantedBps - 1)));
+      const isRight = expect.toSatisfy((bps: number) => Math.abs(bps / wantedBps - 1) < 0.15) as unknown;
+      const measured = async () => {
+        const { notMeasured, peers } = await trafficOf(vm);
+        return { vm, notMeasured, peers: peers.filter(({ name }) => name === peer) };
       };
-      await expect.poll(error, patiently).toBeLessThan(0.15);
+      await expect
+        .poll(measured, patiently)
+        .toMatchObject({ vm, notMeasured: null, peers: [{ sentBps: isRight, receivedBps: isRight }] });
     }
     const gateways = async () =>
       ((await admin.runs("fabric", "traffic", "--json")).json as TrafficStatus).gateways
