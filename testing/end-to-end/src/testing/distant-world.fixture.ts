@@ -88,12 +88,15 @@ function distant<Port extends object>(line: Line, target: Target, known: Partial
 
 export async function distantWorld(): Promise<World> {
   const line = new Line();
-  const { inventory, power } = (await line.call(["world"], "introduce", [])) as Introduction;
+  const { inventory, methods, power } = (await line.call(["world"], "introduce", [])) as Introduction;
   const uriOf = (host: HostName): string => inventory.hosts.find(({ name }) => name === host)?.uri ?? "";
   const hostPort =
     <Port extends object>(name: keyof HostPorts) =>
-    (host: HostName): Port =>
-      distant<Port>(line, [name, host], {});
+    (host: HostName): Port => {
+      const port = distant<Record<string, unknown>>(line, [name, host], {});
+      const listed = methods[name]?.map((method) => [method, port[method]] as const);
+      return (listed === undefined ? port : Object.fromEntries(listed)) as Port;
+    };
   return distant<World>(line, ["world"], {
     inventory,
     declared: new Set(inventory.hosts.map(({ name }) => name)),

@@ -39,6 +39,8 @@ export type ToController =
 /** Data that a controller needs before its first call. */
 export interface Introduction {
   readonly inventory: Inventory;
+  /** Method names of the ports that the controller copies. A proxy has no methods that could be copied. */
+  readonly methods: Partial<Record<keyof HostPorts, readonly string[]>>;
   readonly power: readonly {
     readonly host: HostName;
     readonly ways: readonly { readonly method: PowerMethod; readonly can: readonly PowerDuty[] }[];
@@ -120,8 +122,12 @@ function objectOf(world: World, objects: readonly object[], target: Target): obj
   }
 }
 
+const methodsOf = (world: World, port: keyof HostPorts): readonly string[] =>
+  world.inventory.hosts.slice(0, 1).flatMap(({ name }) => Object.keys(world[port](name) ?? {}));
+
 const introductionOf = (world: World): Introduction => ({
   inventory: world.inventory,
+  methods: { files: methodsOf(world, "files"), system: methodsOf(world, "system") },
   power: world.inventory.hosts.map(({ name }) => ({
     host: name,
     ways: world.power(name).map(({ method, can }) => ({ method, can })),
