@@ -34,11 +34,11 @@ describe.runIf(process.getuid?.() === 0)("traffic on complete hosts", { timeout:
   }, completeHostsMs);
 
   test("each VM has its peer once, at the right rate, and a gateway in its own VLAN", async () => {
-    // ping with a deadline ends at the first error, such as that for a VM that is still booting.
     for (const address of Object.values(vms)) expect(await hosts.answers(address)).toBe(true);
+    // With its own deadline, ping would end at the first error, such as a late answer to ARP.
     const pings = Object.values(vms).map(
       (to) =>
-        `ping -q -I ${peer} -i ${1 / pingsPerSecond} -s 1400 -w 1500 ${to} >/dev/null 2>&1 </dev/null & echo $! >>/run/pings`,
+        `timeout 1500 ping -q -I ${peer} -i ${1 / pingsPerSecond} -s 1400 ${to} >/dev/null 2>&1 </dev/null & echo $! >>/run/pings`,
     );
     await hosts.lab.on("sw", [`ip address replace ${peer}/32 dev lo`, ...pings].join("\n"));
     await admin.runs("setting", "set", "network.sampleIntervalMs", "15000");
