@@ -106,10 +106,7 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
       await hosts.lab.on(host, "while stat /srv/vms/web1.qcow2 >/dev/null 2>&1; do sleep 1; done");
     const { checks } = await admin.dryRun("web1", "kvm2");
     const ofFiles = checks.filter(({ message }) => message.includes("/srv/vms/"));
-    expect(
-      ofFiles.map(({ rule, severity }) => `${rule} ${severity}`),
-      linesOf(ofFiles),
-    ).toEqual(["disk-reachable pass", "host-file pass"]);
+    expect(linesOf(ofFiles)).toMatch(/^pass disk-reachable: .*\npass host-file: .*$/);
   });
 
   test("a VM with a tagged VLAN moves, and answers on its new host", async () => {
