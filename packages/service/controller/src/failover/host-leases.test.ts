@@ -99,3 +99,31 @@ it("a change of a lease does not get the result of a dry run that is under way",
     { worldOf },
   );
 });
+
+it.each([true, false])("a slow change reports its own end to dry runs that poll; it fails: %s", async (fails) => {
+  const h1 = hostName("h1");
+  const worldOf = (plain: World, clock: VirtualClock): World => {
+    const undo = async (dryRun: boolean) => {
+      if (dryRun) return [];
+      await clock.sleep(40_000, never);
+      if (fails) throw new Error("sanlock did not give the lease back");
+      return [{ file: "/etc/restored", before: "", after: null }];
+    };
+    return Object.create(plain, { leaseInstaller: { value: () => ({ ...plain.leaseInstaller(h1), undo }) } }) as World;
+  };
+  await phasesOf(
+    async ({ service: { failover } }) => {
+      const undo = async (dryRun: boolean, actor = "admin") =>
+        await failover.changeLease(h1, { action: "undo", dryRun }, actor, never);
+      expect([(await undo(false)).state, (await undo(true)).state]).toEqual(["working", "working"]);
+      expect(await undo(true, "other")).toMatchObject({ state: "none", changes: [] });
+      await expect(failover.changeLease(h1, { action: "prepare", dryRun: false }, "admin", never)).rejects.toThrow(
+        "Remove lease",
+      );
+      const end = await undo(true).then(({ changes }) => changes[0]?.file, String);
+      expect(end).toContain(fails ? "did not give the lease back" : "/etc/restored");
+      expect((await undo(true)).changes).toEqual([]);
+    },
+    { worldOf },
+  );
+});

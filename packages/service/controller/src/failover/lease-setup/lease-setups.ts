@@ -35,6 +35,7 @@ interface Planned {
 
 interface Task {
   readonly action: LeaseChange["action"];
+  readonly actor: string;
   readonly result: Promise<LeaseSetup>;
   readonly isOver: boolean;
   readonly validUntilMs: number;
@@ -44,7 +45,7 @@ const titles = { prepare: "Set up lease", undo: "Remove lease", "try-watchdog": 
 
 export class LeaseSetups {
   readonly #options: LeaseSetupsOptions;
-  /** Dry runs have their own tasks, so that no request gets the result of the other kind. */
+  /** Dry runs have their own tasks, so that a real request never gets the result of a dry run. */
   readonly #tasks = { real: new Map<HostName, Task>(), dry: new Map<HostName, Task>() };
   readonly #given = new Map<HostName, number>();
 
@@ -54,21 +55,27 @@ export class LeaseSetups {
 
   /**
    * Continues in the background if it takes long. The next call with the same action returns or throws the result.
+   * Clients poll with dry runs, because these cannot start the change a second time.
    * @throws host.unknown, lease.refused, host.unreachable.
    */
   async change(host: HostName, change: LeaseChange, actor: string, signal: AbortSignal): Promise<LeaseSetup> {
     const { clock } = this.#options.world;
-    const known = this.#tasksOf(change).get(host);
-    const isOutdated = known?.isOver === true && (known.action !== change.action || clock.nowMs() > known.validUntilMs);
-    const task = known === undefined || isOutdated ? this.#begin(host, change, actor) : known;
+    const { real, dry } = this.#tasks;
+    const isPoll = (task: Task | undefined): boolean => task?.action === change.action && task.actor === actor;
+    const tasks = !change.dryRun || isPoll(this.#unlessOutdated(real.get(host), change)) ? real : dry;
+    const task = this.#unlessOutdated(tasks.get(host), change) ?? this.#begin(host, change, actor);
+    if (task.action !== change.action)
+      throw refused(host, [`the task "${titles[task.action]}" is still running; try again when it has ended`]);
+    tasks.set(host, task);
     await Promise.race([task.result.catch(() => undefined), clock.sleep(limits.answerMs, signal)]);
     if (!task.isOver) return { ...nothing(host), state: "working" };
-    this.#tasksOf(change).delete(host);
+    tasks.delete(host);
     return await task.result;
   }
 
-  #tasksOf({ dryRun }: LeaseChange): Map<HostName, Task> {
-    return dryRun ? this.#tasks.dry : this.#tasks.real;
+  #unlessOutdated(task: Task | undefined, { action }: LeaseChange): Task | undefined {
+    const nowMs = this.#options.world.clock.nowMs();
+    return task?.isOver === true && (task.action !== action || nowMs > task.validUntilMs) ? undefined : task;
   }
 
   #begin(host: HostName, change: LeaseChange, actor: string): Task {
@@ -77,13 +84,12 @@ export class LeaseSetups {
     const requestedAt = world.clock.timestamp();
     const fields = { id: taskId("lease", host, requestedAt), title: titles[change.action], object: hostObject(host) };
     const result = change.dryRun ? work() : taskLog.run({ ...fields, kind: "lease", actor, requestedAt }, work);
-    const task = { action: change.action, result, isOver: false, validUntilMs: 0 };
+    const task = { action: change.action, actor, result, isOver: false, validUntilMs: 0 };
     const end = (): void => {
       task.isOver = true;
       task.validUntilMs = world.clock.nowMs() + limits.resultMs;
     };
     result.then(end, end);
-    this.#tasksOf(change).set(host, task);
     return task;
   }
 
