@@ -1,6 +1,8 @@
 /** Runs the contract tests on real hosts. If only the simulator passes, the simulator is wrong. */
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { realWorld } from "@trunkline/adapters";
 import { labDown, labUp, openLab } from "@trunkline/lab";
@@ -15,21 +17,28 @@ import { expectRunsOnceOn } from "./testing/faults.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;
 const name = `c${process.pid}`;
+const twoHosts = new URL("../../lab/topologies/two-hosts.yaml", import.meta.url);
 const vmName = "vm1";
 const run = promisify(execFile);
 const never = new AbortController().signal;
 
 describe.skipIf(!isRoot)("contract tests on real hosts", () => {
+  let folder: string;
   let lab: Lab;
   let world: World;
 
   beforeAll(async () => {
-    await labUp({ name, topology: "two-hosts" });
+    folder = mkdtempSync(join(tmpdir(), "tl-contract-"));
+    const topology = join(folder, "quiet-guest.yaml");
+    // These transfers do not slow the guest down. On a busy machine, it would write faster than the lab's switch forwards.
+    writeFileSync(topology, readFileSync(twoHosts, "utf8").replace(/rateMiBps: \d+/, "rateMiBps: 0"));
+    await labUp({ name, topology });
     lab = openLab(name);
   });
 
   afterAll(async () => {
     await labDown({ name });
+    rmSync(folder, { recursive: true, force: true });
   });
 
   beforeEach(() => {

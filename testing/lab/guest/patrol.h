@@ -123,7 +123,8 @@ static void flush_tlb(void) {
 static void *patrol(void *unused) {
   (void)unused;
   struct buffer buffer = {0};
-  struct load load = {options.buffer_mib, options.buffer_mib, options.rate_mibps};
+  /* A guest that writes nothing has no working set, so "verify" checks its whole buffer. */
+  struct load load = {options.buffer_mib, options.rate_mibps == 0 ? 0 : options.buffer_mib, options.rate_mibps};
   fill_buffer(&buffer, &load);
   uint64_t done = 0, since_mark = 0;
   int64_t started = now_ms(), mark = started;
