@@ -1,6 +1,6 @@
 /**
- * Notices that a host has booted, also if no controller saw its outage, and queues the VMs that should run there: those
- * that stopped with the host, and those with autostart. Records the VMs that the host has lost.
+ * Detects that a host has booted, even if no controller saw its outage. Queues a restart for VMs that stopped with the
+ * host or have autostart. Also records VMs whose definitions are missing from the host.
  *
  * Invariants:
  * - After an interrupted connection, a stopped VM counts as shut down only when its host is known not to have booted.
