@@ -17,6 +17,10 @@ export const leaseSetupSchema = record("LeaseSetup", {
     .describe(
       "`working`: repeat the request with `dryRun` for the result. `ready`: the host renews its lease, and its watchdog resets the host if that fails.",
     ),
+  isDryRun: z
+    .boolean()
+    .optional()
+    .describe("The answer is a plan. If you were waiting for a change, its result is lost, for example by a restart."),
   why: z.string().nullable().describe("Why the lease does not protect the VMs of the host."),
   seenBy: z.array(hostNameText).describe("Hosts that see that this host renews its lease."),
   packages: z.array(z.string()).describe("Packages to install."),

@@ -120,9 +120,12 @@ it.each([true, false])("a slow change reports its own end to dry runs that poll;
       await expect(failover.changeLease(h1, { action: "prepare", dryRun: false }, "admin", never)).rejects.toThrow(
         "Remove lease",
       );
-      const end = await undo(true).then(({ changes }) => changes[0]?.file, String);
+      const end = await undo(true).then(
+        ({ changes, isDryRun }) => (isDryRun === true ? "a plan" : changes[0]?.file),
+        String,
+      );
       expect(end).toContain(fails ? "did not give the lease back" : "/etc/restored");
-      expect((await undo(true)).changes).toEqual([]);
+      expect(await undo(true)).toMatchObject({ changes: [], isDryRun: true });
     },
     { worldOf },
   );

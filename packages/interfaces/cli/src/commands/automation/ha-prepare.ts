@@ -80,13 +80,18 @@ async function call({ client }: Access, host: HostName, body: Change): Promise<L
     return await client.call("failover.lease", { params: { name: host }, body: change }, options);
   };
   // The controller delays each answer while it works, so the polls need no pause.
-  return await followTask<LeaseSetup>(client, {
+  const end = await followTask<LeaseSetup>(client, {
     begin: async () => await send(body),
     read: async () => await send({ ...body, dryRun: true }),
     isOver: ({ state }) => state !== "working",
     pollMs: () => 0,
     failsAtOnce: true,
   });
+  if (body.dryRun !== true && end.isDryRun === true)
+    throw new TrunklineError("lease.refused", `${host}: the controller no longer knows whether the change succeeded`, {
+      hint: "It may have restarted. See how the task ended with: trunkline task list",
+    });
+  return end;
 }
 
 /** @param other an earlier host, which must see the new lease. Otherwise the path is different storage on each host. */

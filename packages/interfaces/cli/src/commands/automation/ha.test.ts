@@ -9,3 +9,17 @@ it("failover explain without a name skips the hosts of Proxmox VE and vSphere", 
   });
   expect(JSON.parse(output)).toEqual({ hosts: [{ host: "kvm1" }] });
 });
+
+it.each([
+  { isDryRun: false, exitCode: 0, text: "its files are restored" },
+  { isDryRun: true, exitCode: 1, text: "the controller no longer knows whether the change succeeded" },
+])("failover prepare --undo does not take a plan for the result: $text", async ({ isDryRun, exitCode, text }) => {
+  const setup = { host: "kvm1", state: "none", seenBy: [], packages: [], changes: [], obstacles: [], warnings: [] };
+  const answers = [{ isDryRun: true }, { state: "working" }, { isDryRun }];
+  const result = await runWithController(["failover", "prepare", "kvm1", "--undo", "--yes"], () => ({
+    ...setup,
+    ...answers.shift(),
+  }));
+  expect(result.output).toContain(text);
+  expect(result.exitCode).toBe(exitCode);
+});

@@ -70,7 +70,7 @@ export class LeaseSetups {
     await Promise.race([task.result.catch(() => undefined), clock.sleep(limits.answerMs, signal)]);
     if (!task.isOver) return { ...nothing(host), state: "working" };
     tasks.delete(host);
-    return await task.result;
+    return { ...(await task.result), isDryRun: tasks === dry };
   }
 
   #unlessOutdated(task: Task | undefined, { action }: LeaseChange): Task | undefined {
