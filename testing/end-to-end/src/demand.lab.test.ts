@@ -1,6 +1,6 @@
 /** The service moves VMs that wait for processors, VMs that will soon be busy, and VMs that have lost their network. */
 import { execFile, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -81,6 +81,7 @@ describe.skipIf(!isRoot)("the balance", () => {
     expect(await hostsOf(starved)).toEqual([home]);
     for (const vm of starved) await pin(home, vm, 0);
     await pin(otherHome, other, 1);
+    await raisePriority(otherHome, other);
     await Promise.all([...starved, other].map(async (vm) => await lab.loadGuest(vm, highLoad)));
     occupyFirstProcessor();
     const session = new Session(lab, "vm1");
@@ -171,6 +172,18 @@ async function pin(host: string, vm: string, processor: number): Promise<void> {
   for (const pid of await lab.qemuPids(host, vm))
     await run("taskset", ["--all-tasks", "--cpu-list", "--pid", String(processor), String(pid)]);
 }
+
+/** Other work on this machine must not starve the VM that the test compares with. */
+async function raisePriority(host: string, vm: string): Promise<void> {
+  const nice = -10;
+  for (const pid of await lab.qemuPids(host, vm)) {
+    await run("renice", ["--priority", String(nice), "--pgrp", await processGroupOf(pid)]);
+    if (existsSync(`/proc/${pid}/autogroup`)) writeFileSync(`/proc/${pid}/autogroup`, String(nice));
+  }
+}
+
+const processGroupOf = async (pid: number): Promise<string> =>
+  (await run("ps", ["-o", "pgid=", "-p", String(pid)])).stdout.trim();
 
 /** Each loop has its own session, because Linux may divide processor time by session (sched(7), autogroup). */
 function occupyFirstProcessor(): void {
