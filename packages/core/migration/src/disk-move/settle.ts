@@ -39,11 +39,7 @@ export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMo
       if (newest === "either") return rolledBack;
       if (newest === "equal" && stored === "new") return { kind: "store-old" };
       // A guest that is still paused has used neither image since the pause.
-      return {
-        kind: "stayed",
-        mayRemove: newest === "old" || power === "paused",
-        why: whyNoCopy ?? "the copy ended early",
-      };
+      return stayed(newest === "old" || power === "paused", whyNoCopy ?? "the copy ended early");
     case "other":
     case "none":
       return {
@@ -53,6 +49,13 @@ export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMo
       };
   }
 }
+
+/** A loss of power can undo a switch that the controller has not seen, even after the guest has used the new image. */
+const stayed = (mayRemove: boolean, why: string): DiskVerdict => ({
+  kind: "stayed",
+  mayRemove,
+  why: mayRemove ? why : `${why}. If the VM ran and its host then lost power, the new image may have newer data`,
+});
 
 const missedSwitch = "QEMU uses the new image, but libvirt has missed the switch and reports the old one";
 
@@ -84,9 +87,7 @@ function settleOff(
   if (stored !== "old")
     return { kind: "changed", uses: "unknown", why: "the VM is off, and somebody else changed its stored definition" };
   if (newest === "old" || newest === "equal")
-    return copy === "none"
-      ? { kind: "stayed", mayRemove: newest === "old", why: whyNoCopy }
-      : { kind: "copying", isReady: copy === "ready" };
+    return copy === "none" ? stayed(newest === "old", whyNoCopy) : { kind: "copying", isReady: copy === "ready" };
   return {
     kind: "doubt",
     why: "the VM is off, and its definition contains the old image, but the new one may have newer data",

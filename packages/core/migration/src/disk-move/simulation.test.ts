@@ -23,6 +23,7 @@ class Host {
   /** The VM was started from an image that lacks its last writes. */
   hasLostWrites = false;
   hasRemovedNewest = false;
+  hasStartedUnflushed = false;
 
   pass(): void {
     if (this.power === "running") this.data[this.live] = this.writes += 1;
@@ -45,6 +46,7 @@ class Host {
     if (this.power !== "off") return;
     this.power = "running";
     this.live = this.stored;
+    this.hasStartedUnflushed ||= !this.isFlushed;
     this.hasLostWrites ||= this.data[this.live] !== this.writes;
   }
 
@@ -71,8 +73,6 @@ class Host {
         return { kind: "tried" };
       case "resume":
         if (this.power !== "paused") return { kind: "tried" };
-        // The definition is flushed before the guest continues.
-        this.isFlushed = true;
         this.power = "running";
         return { kind: "resumed" };
       case "prove":
@@ -113,6 +113,8 @@ function run(pauses: boolean, course: readonly Trouble[]): { readonly state: Dis
     if (trouble === "lost-answer") event = { kind: "call-failed", failure, isCertain: false };
     if (trouble === "crash") event = { kind: "restarted" };
     if (trouble === "silent") event = { kind: "sighted", sight: { kind: "silent", why: "no answer" } };
+    // The controller flushes the definition as soon as it sees the switch. A crash may come first.
+    if (event.kind === "sighted" && event.sight.kind === "present" && event.sight.live === "new") host.isFlushed = true;
     const taken = stepDiskMove(state, event);
     const isCancelled = trouble === "cancel" && !isDiskMoveOver(taken.state);
     state = isCancelled ? stepDiskMove(taken.state, { kind: "cancel-requested" }).state : taken.state;
@@ -129,6 +131,11 @@ it("a disk move without trouble moves the disk", () => {
   expect([host.live, host.stored, host.power]).toEqual(["new", "new", "running"]);
 });
 
+it("no write is lost if the VM is restarted during the pause, and its host then loses power", () => {
+  const { state, host } = run(true, ["none", "none", "none", "none", "stop", "start", "power"]);
+  expect([state.phase, host.hasLostWrites]).toEqual(["completed", false]);
+});
+
 it("a disk move always ends, and reports if the VM may have lost writes", () => {
   let losses = 0;
   fc.assert(
@@ -141,10 +148,15 @@ it("a disk move always ends, and reports if the VM may have lost writes", () => 
       ]).get(state.phase);
       expect([isDiskMoveOver(state), host.hasRemovedNewest, text ?? image]).toEqual([true, false, image]);
       losses += Number(host.hasLostWrites);
-      const isReported = !pauses && state.phase === "failed" && host.data.new !== undefined;
-      expect(host.hasLostWrites && !isReported).toBe(false);
+      const isReported = state.phase === "failed" && state.failure.message.includes("may have newer data");
+      // The pause prevents all losses, unless a person starts the VM before the controller has seen the switch.
+      const isUnavoidable = !pauses || host.hasStartedUnflushed;
+      expect(host.hasLostWrites && !(isUnavoidable && isReported && host.data.new !== undefined)).toBe(false);
     }),
-    { numRuns: 10_000 },
+    {
+      numRuns: 10_000,
+      examples: [[true, ["none", "none", "none", "lost-answer", "stop", "lost-answer", "start", "crash", "power"]]],
+    },
   );
   expect(losses).toBeGreaterThan(0);
 });

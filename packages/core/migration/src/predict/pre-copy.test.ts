@@ -104,8 +104,10 @@ describe("for every guest and link, a pre-copy", () => {
   it("is never shorter for more memory", () => {
     fc.assert(
       fc.property(curve, rate, downtime, memory, memory, (dirty, bytesPerMs, maxDowntimeMs, one, other) => {
+        // A copy is cancelled after a multiple of the used memory, so both guests get the same allowance.
+        const usedBytes = Math.max(one, other);
         const at = (memoryBytes: number): number =>
-          totalOf({ dirty, bytesPerMs, stoppedBytesPerMs: bytesPerMs, maxDowntimeMs, memoryBytes });
+          totalOf({ dirty, bytesPerMs, stoppedBytesPerMs: bytesPerMs, maxDowntimeMs, memoryBytes, usedBytes });
         // A working set that is larger than the memory is cut to it, so that smaller guests write less.
         expect(at(Math.max(one, other))).toBeGreaterThanOrEqual(at(Math.min(one, other)) * (1 - 1e-9));
       }),
