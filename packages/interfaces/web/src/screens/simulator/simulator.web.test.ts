@@ -5,6 +5,8 @@ import { expectAccessible } from "../../browser/browser.fixture.ts";
 import { setStage } from "../../browser/stage.fixture.ts";
 
 const stage = setStage();
+/** Simulations have the lowest priority and wait for all other work, so only the time limit of the test applies. */
+const untilSimulated = { timeout: 0 } as const;
 
 test("two policies are compared; the address has the parameters, and a failed safety check has a replay command", async () => {
   await using open = await stage.openAsAdmin("/simulator");
@@ -28,6 +30,7 @@ test("two policies are compared; the address has the parameters, and a failed sa
   await page.getByRole("button", { name: "Compare" }).click();
   await page.getByText("Running 2 simulations").waitFor();
   const result = page.getByRole("region", { name: "Result" });
+  await result.waitFor(untilSimulated);
   // Threshold 1 migrates nothing for balance. Threshold 5 does in this scenario.
   await result.getByRole("row", { name: /^Migrations 0\.0 [1-9]\S* \+[1-9]\S* – Not enough runs$/ }).waitFor();
   await result.getByText("Seed 1, policy A: a rule is broken").waitFor();
@@ -49,6 +52,6 @@ test("a stopped comparison shows no result and does not block the next one", asy
   await page.getByText("No results yet").waitFor();
   await page.getByLabel("Runs per policy").selectOption("1");
   await page.getByRole("button", { name: "Compare" }).click();
-  await page.getByRole("region", { name: "Result" }).waitFor();
+  await page.getByRole("region", { name: "Result" }).waitFor(untilSimulated);
   expect(faults).toEqual([]);
 });
