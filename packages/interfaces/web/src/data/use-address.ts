@@ -11,18 +11,14 @@ export function useAddress(): Address {
   return {
     get: (name) => search.get(name) ?? undefined,
     set: (values) => {
-      setSearch(
-        (before) => {
-          const next = new URLSearchParams(before);
-          next.delete("cursor");
-          for (const [name, value] of Object.entries(values)) {
-            if (value === undefined || value === "") next.delete(name);
-            else next.set(name, value);
-          }
-          return next;
-        },
-        { replace: true },
-      );
+      // React Router supplies the parameters of the last rendering, so a second quick change would undo the first.
+      const next = new URLSearchParams(window.location.search);
+      next.delete("cursor");
+      for (const [name, value] of Object.entries(values)) {
+        if (value === undefined || value === "") next.delete(name);
+        else next.set(name, value);
+      }
+      setSearch(next, { replace: true });
     },
   };
 }

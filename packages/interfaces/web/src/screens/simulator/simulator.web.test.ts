@@ -5,8 +5,6 @@ import { expectAccessible } from "../../browser/browser.fixture.ts";
 import { setStage } from "../../browser/stage.fixture.ts";
 
 const stage = setStage();
-/** Simulations have the lowest priority and wait for all other work, so only the time limit of the test applies. */
-const untilSimulated = { timeout: 0 } as const;
 
 test("two policies are compared; the address has the parameters, and a failed safety check has a replay command", async () => {
   await using open = await stage.openAsAdmin("/simulator");
@@ -30,7 +28,6 @@ test("two policies are compared; the address has the parameters, and a failed sa
   await page.getByRole("button", { name: "Compare" }).click();
   await page.getByText("Running 2 simulations").waitFor();
   const result = page.getByRole("region", { name: "Result" });
-  await result.waitFor(untilSimulated);
   // Threshold 1 migrates nothing for balance. Threshold 5 does in this scenario.
   await result.getByRole("row", { name: /^Migrations 0\.0 [1-9]\S* \+[1-9]\S* – Not enough runs$/ }).waitFor();
   await result.getByText("Seed 1, policy A: a rule is broken").waitFor();
@@ -52,6 +49,23 @@ test("a stopped comparison shows no result and does not block the next one", asy
   await page.getByText("No results yet").waitFor();
   await page.getByLabel("Runs per policy").selectOption("1");
   await page.getByRole("button", { name: "Compare" }).click();
-  await page.getByRole("region", { name: "Result" }).waitFor(untilSimulated);
+  await page.getByRole("region", { name: "Result" }).waitFor();
   expect(faults).toEqual([]);
+});
+
+test("two changes before the next rendering both reach the address", async () => {
+  await using open = await stage.openAsAdmin("/simulator");
+  const { page } = open;
+  await page.getByText("No results yet").waitFor();
+  await page.getByLabel("Threshold").evaluateAll(async (fields: HTMLSelectElement[]) => {
+    for (const field of fields) {
+      field.value = "2";
+      field.dispatchEvent(new Event("change", { bubbles: true }));
+      // The router changes the address in microtasks. React renders it in a later task.
+      for (let turn = 0; turn < 100; turn += 1) await Promise.resolve();
+    }
+  });
+  await page.getByText("threshold=2,power=off --seed").waitFor();
+  const policy = "automation=full,threshold=2,power=off";
+  expect(Object.fromEntries(new URL(page.url()).searchParams)).toEqual({ a: policy, b: policy });
 });
