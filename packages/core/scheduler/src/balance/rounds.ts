@@ -61,7 +61,7 @@ function fromBeginning(newTable: () => PressureTable, { threshold, maxMoves }: R
   const lower = Array.from({ length: threshold - 1 }, () => levels.next().value ?? placementOf(table));
   const wanted = levels.next().value ?? placementOf(table);
   const minGain = minGainByThreshold[threshold];
-  const steps = stepsTo(withUsualTargets(newTable, origins, wanted, minGain), newTable(), minGain);
+  const steps = stepsTo(withUsualTargets(newTable, origins, wanted, { minGain, maxMoves }), newTable(), minGain);
   return { scoreBefore, steps, lower, higher: () => [...levels] };
 }
 
@@ -73,7 +73,7 @@ function withUsualTargets(
   newTable: () => PressureTable,
   origins: Placement,
   wanted: Placement,
-  minGain: number,
+  { minGain, maxMoves }: { readonly minGain: number; readonly maxMoves: number | undefined },
 ): Placement {
   const moved = [...wanted.keys()].filter((vm) => wanted[vm] !== origins[vm]);
   if (moved.length === 0 || moved.length > limits.restartedPlanMoves) return wanted;
@@ -88,7 +88,12 @@ function withUsualTargets(
     );
     table.place(vm, byCost(open, ({ at }) => table.placementCost(vm, at))[0]?.at ?? found);
   }
-  return placementOf(table);
+  const usual = placementOf(table);
+  if (moved.every((vm) => usual[vm] === wanted[vm])) return wanted;
+  // Another target for one VM can make room for the move of another VM.
+  const scoreUsual = table.score();
+  improveByGain(table, { minGains: [minGain], surely: 0, maxMoves, origins }).next();
+  return scoreUsual - table.score() < minGain ? usual : wanted;
 }
 
 function continued(newTable: () => PressureTable, { threshold, maxMoves }: RoundGoals, before: Round): Round {
