@@ -18,7 +18,7 @@ export type DiskVerdict =
   | { readonly kind: "doubt"; readonly why: string }
   /** libvirt would start, migrate and copy the VM with the old image, which the guest no longer writes to. */
   | { readonly kind: "misreported"; readonly newest: "equal" | "new"; readonly why: string }
-  /** Somebody else changed the disk. Both images are kept. */
+  /** The disk was changed outside this disk move, so neither image is removed. */
   | { readonly kind: "changed"; readonly uses: "old" | "new" | "unknown"; readonly why: string };
 
 export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMoveUnderWay, "newest">): DiskVerdict {

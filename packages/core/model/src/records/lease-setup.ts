@@ -29,5 +29,5 @@ export const leaseSetupSchema = record("LeaseSetup", {
   obstacles: z.array(z.string()).describe("Reasons to change nothing."),
   warnings: z.array(z.string()),
 });
-/** The lease of a host on shared storage, and what is missing for it. */
+/** State of a host's lease on shared storage, and the changes needed to set it up. */
 export interface LeaseSetup extends RecordOf<typeof leaseSetupSchema> {}
