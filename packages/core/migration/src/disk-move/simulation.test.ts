@@ -114,7 +114,8 @@ function run(pauses: boolean, course: readonly Trouble[]): { readonly state: Dis
     if (trouble === "crash") event = { kind: "restarted" };
     if (trouble === "silent") event = { kind: "sighted", sight: { kind: "silent", why: "no answer" } };
     // The controller flushes the definition as soon as it sees the switch. A crash may come first.
-    if (event.kind === "sighted" && event.sight.kind === "present" && event.sight.live === "new") host.isFlushed = true;
+    if (event.kind === "sighted" && event.sight.kind === "present" && event.sight.stored === "new")
+      host.isFlushed = true;
     const taken = stepDiskMove(state, event);
     const isCancelled = trouble === "cancel" && !isDiskMoveOver(taken.state);
     state = isCancelled ? stepDiskMove(taken.state, { kind: "cancel-requested" }).state : taken.state;

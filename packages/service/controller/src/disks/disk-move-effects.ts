@@ -150,9 +150,10 @@ export class DiskEffects {
     const observation = await this.#observe();
     const { request, world, leaving } = this.#options;
     const isOffline = request.plan.offline !== undefined;
-    const isSwitched =
-      observation.kind === "present" && observation.stored === "new" && (isOffline || observation.live === "new");
-    if (!isSwitched || this.#isFlushed) return observation;
+    if (observation.kind !== "present" || observation.stored !== "new" || this.#isFlushed) return observation;
+    // A VM that has stopped since the switch would start from the new image.
+    const isSwitched = isOffline || observation.live === "new" || observation.power === "off";
+    if (!isSwitched) return observation;
     if ((await this.#flush()) || !isOffline) return observation;
     // No guest waits, so the journal calls the new image the newest one only when the definition is safe.
     await world.clock.sleep(limits.unflushedMs, leaving);

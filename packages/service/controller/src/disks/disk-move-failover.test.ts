@@ -104,6 +104,25 @@ describe("if the host fails", () => {
     });
   });
 
+  it("soon after QEMU has died at the switch, the definition keeps the new disk", async () => {
+    await duringMove(async ({ cluster, clock, service, move }) => {
+      await new Promise<void>((resolve) => {
+        cluster.hooks.onCall = ({ name, when }) => {
+          if (name !== "switch-disk" || when !== "after") return undefined;
+          cluster.killEmulator("h1", "web1");
+          resolve();
+          return undefined;
+        };
+      });
+      await clock.sleep(1_000, never);
+      cluster.turnOff("h1");
+      await clock.sleep(20_000, never);
+      cluster.turnOn("h1");
+      await clock.sleep(300_000, never);
+      expect((await service.diskMoves.find(move)).report).toMatchObject({ outcome: "completed", uses: moved });
+    });
+  });
+
   it("at a switch without a pause, the VM stays off until a person chooses an image", async () => {
     await duringMove(async ({ cluster, clock, service, move, usedDisk }) => {
       await clock.sleep(245_000, never);
