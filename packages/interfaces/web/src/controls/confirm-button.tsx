@@ -1,6 +1,6 @@
 import { useEffect, useEffectEvent, useState } from "react";
-import { useSearchParams } from "react-router";
 import type { ReactNode } from "react";
+import { useSearch } from "../data/use-address.ts";
 import { ActButton } from "./act-button.tsx";
 import type { ActButtonProps } from "./act-button.tsx";
 import { Dialog } from "./dialog.tsx";
@@ -37,12 +37,10 @@ export function ConfirmButton({ label, question, what, name, needs, onAct, isPen
 
 /** Removes the question from the address, so that a reload does not ask again. */
 function AskedFor({ name, onAsk }: { readonly name: string; readonly onAsk: () => void }) {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const isAsked = search.get("ask") === name;
   const ask = useEffectEvent(() => {
-    const rest = new URLSearchParams(search);
-    rest.delete("ask");
-    setSearch(rest, { replace: true });
+    changeSearch({ ask: undefined });
     onAsk();
   });
   useEffect(() => {

@@ -4,7 +4,7 @@
  */
 import { Button } from "@patternfly/react-core";
 import type { ReactNode } from "react";
-import { useSearchParams } from "react-router";
+import { useSearch } from "../data/use-address.ts";
 
 export interface OnRequestProps {
   readonly field: string;
@@ -13,13 +13,9 @@ export interface OnRequestProps {
 }
 
 export function OnRequest({ field, button, children }: OnRequestProps) {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   if (search.has(field)) return children();
-  const ask = (): void => {
-    const next = new URLSearchParams(search);
-    next.set(field, "asked");
-    setSearch(next, { replace: true });
-  };
+  const ask = (): void => changeSearch({ [field]: "asked" });
   return (
     <Button variant="secondary" size="sm" onClick={ask}>
       {button}

@@ -1,6 +1,6 @@
 /** View of the map, stored in the address: layer with its parameters, open device, map or lists. */
 import { createContext, useContext, useMemo } from "react";
-import { useSearchParams } from "react-router";
+import { useSearch } from "../data/use-address.ts";
 import { gatewayMarks, pathMarks, segmentNamed, unnamedVlanMarks, vlanMarks } from "./layers.ts";
 import type { LayerMarks } from "./layers.ts";
 import type { TopologyData } from "./topology-data.ts";
@@ -38,7 +38,7 @@ export interface MapView {
 }
 
 export function useMapView(): MapView {
-  const [params, setParams] = useSearchParams();
+  const [params, changeSearch] = useSearch();
   return useMemo(() => {
     const get = (field: Field): string => params.get(field) ?? "";
     const time = Date.parse(get("time"));
@@ -46,19 +46,9 @@ export function useMapView(): MapView {
       time: Number.isNaN(time) ? undefined : time,
       layer: layers.find(([name]) => name === get("layer"))?.[0] ?? "now",
       get,
-      set: (fields) =>
-        setParams(
-          (before) => {
-            const next = new URLSearchParams(before);
-            for (const [field, value] of Object.entries(fields))
-              if (value === "") next.delete(field);
-              else next.set(field, value);
-            return next;
-          },
-          { replace: true },
-        ),
+      set: changeSearch,
     };
-  }, [params, setParams]);
+  }, [params, changeSearch]);
 }
 
 const noSegment = "Select a segment, or enter a VLAN number from 1 to 4094.";

@@ -1,8 +1,8 @@
 import { Button } from "@patternfly/react-core";
 import type { ReactNode } from "react";
-import { useSearchParams } from "react-router";
 import { memoryLeftMiB } from "@trunkline/model";
 import type { HostObservation, MovePreview } from "@trunkline/model";
+import { useSearch } from "../data/use-address.ts";
 import { useAnswer } from "../data/use-answer.ts";
 import { usePreview } from "../data/use-preview.ts";
 import { byFreeMemory } from "../hosts/by-free-memory.ts";
@@ -27,7 +27,7 @@ export interface TargetTableProps {
 }
 
 export function TargetTable({ vm, source, options, isFrozen, chosen = null, host }: TargetTableProps) {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const hosts = useAnswer("hosts.list", {});
   const isAll = search.get("hosts") === "all";
   return (
@@ -47,15 +47,7 @@ export function TargetTable({ vm, source, options, isFrozen, chosen = null, host
               keyOf={({ name }) => name}
             />
             {asked.length < others.length && (
-              <Button
-                variant="link"
-                isInline
-                onClick={() => {
-                  const next = new URLSearchParams(search);
-                  next.set("hosts", "all");
-                  setSearch(next, { replace: true });
-                }}
-              >
+              <Button variant="link" isInline onClick={() => changeSearch({ hosts: "all" })}>
                 Check all {others.length} hosts
               </Button>
             )}

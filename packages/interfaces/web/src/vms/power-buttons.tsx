@@ -1,6 +1,6 @@
 import { useEffect, useEffectEvent, useState } from "react";
-import { useSearchParams } from "react-router";
 import type { VmObservation, VmPowerAction } from "@trunkline/model";
+import { useSearch } from "../data/use-address.ts";
 import { ActButton } from "../controls/act-button.tsx";
 import { useNotices } from "../notices/notices.tsx";
 import { bulkActionTexts } from "../show/bulk-action-text.ts";
@@ -36,14 +36,12 @@ export function PowerButtons({ vm }: { readonly vm: VmObservation }) {
 
 /** The address `?ask=reboot` opens the dialog of the action, so that the search can offer actions. */
 function useRequested({ name, power }: VmObservation, ask: (action: VmPowerAction) => void): void {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const notify = useNotices();
   const requested = powerActions.find((action) => action === search.get("ask"));
   const open = useEffectEvent((action: VmPowerAction) => {
-    const rest = new URLSearchParams(search);
     // A reload does not ask again.
-    rest.delete("ask");
-    setSearch(rest, { replace: true });
+    changeSearch({ ask: undefined });
     if (powerActionsIn(power).includes(action)) ask(action);
     else
       notify({

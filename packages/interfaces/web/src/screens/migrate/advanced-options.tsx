@@ -1,6 +1,6 @@
 import { Checkbox, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import type { ReactNode } from "react";
-import { useSearchParams } from "react-router";
+import { useSearch } from "../../data/use-address.ts";
 import { ratesMbps } from "../../moves/rates.ts";
 import { duration, megabits } from "../../show/units.ts";
 import { modes } from "./move-spec.ts";
@@ -22,13 +22,8 @@ export function AdvancedOptions({
   readonly isOff?: boolean;
   readonly isManaged?: boolean;
 }) {
-  const [search, setSearch] = useSearchParams();
-  const set = (name: string, value: string): void => {
-    const next = new URLSearchParams(search);
-    if (value === "") next.delete(name);
-    else next.set(name, value);
-    setSearch(next, { replace: true });
-  };
+  const [search, changeSearch] = useSearch();
+  const set = (name: string, value: string): void => changeSearch({ [name]: value });
   const choice = (name: string, usual: string, known: readonly number[], format: (value: number) => string) => {
     const value = search.get(name) ?? "";
     const values = [...new Set([...known.map(String), ...(value === "" ? [] : [value])])];

@@ -3,7 +3,7 @@ import { Button, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import type { BatchPlan, BulkPlan, HostName, TrunklineError } from "@trunkline/model";
 import { useMemo } from "react";
 import type { ReactNode } from "react";
-import { useNavigate, useSearchParams } from "react-router";
+import { useNavigate } from "react-router";
 import { commandLine, hostName } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
@@ -14,6 +14,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
+import { useSearch } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
@@ -42,7 +43,7 @@ export const MigrateMany = ({ vms }: ManyProps) =>
   vms.size > limits.checkedVms ? <Estimated vms={vms} /> : <Checked vms={vms} />;
 
 function Checked({ vms }: ManyProps) {
-  const [search] = useSearchParams();
+  const [search] = useSearch();
   const target = search.get("target") ?? undefined;
   const to = target === undefined ? {} : { target: hostName(target) };
   const create = useAct("batches.create");
@@ -104,7 +105,7 @@ function Checked({ vms }: ManyProps) {
 }
 
 function Estimated({ vms }: ManyProps) {
-  const [search] = useSearchParams();
+  const [search] = useSearch();
   const target = search.get("target");
   const options = useMemo(() => bulkOptionsOf(search, vms), [search, vms]);
   const create = useAct("bulk.create");
@@ -214,14 +215,9 @@ function Form({ vms, going = 0, isFrozen, error, command, begin, children }: For
 
 /** Without a chosen host, the service chooses one for each VM. */
 function Target() {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const hosts = useAnswer("hosts.list", {}, { everyMs: limits.slowRefreshMs }).data?.items ?? [];
-  const choose = (host: string): void => {
-    const next = new URLSearchParams(search);
-    if (host === "") next.delete("target");
-    else next.set("target", host);
-    setSearch(next, { replace: true });
-  };
+  const choose = (target: string): void => changeSearch({ target });
   return (
     <label className="tl-migrate__target">
       Target

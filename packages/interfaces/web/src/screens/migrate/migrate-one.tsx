@@ -3,7 +3,7 @@ import "./migrate.css";
 import { Alert, Button, Checkbox, Radio } from "@patternfly/react-core";
 import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
-import { useNavigate, useSearchParams } from "react-router";
+import { useNavigate } from "react-router";
 import { commandLine, isBlocked } from "@trunkline/model";
 import type { CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
@@ -13,6 +13,7 @@ import { Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAct } from "../../data/use-act.ts";
+import { useSearch } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview, usePreviewRefresh } from "../../data/use-preview.ts";
 import { obstacleOf, isOutOfReach } from "../../moves/verdict.ts";
@@ -54,7 +55,7 @@ interface MigrationFormProps {
 }
 
 function MigrationForm({ vm, observed }: MigrationFormProps) {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const options = optionsOf(search, [observed]);
   const chosen = search.get("target");
   const create = useAct("moves.create");
@@ -90,14 +91,9 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   }, [isReady]);
   useCommand({ keys: "Escape", label: "Cancel", run: close });
 
-  const choose = (host: string | null): void => {
-    const next = new URLSearchParams(search);
-    // Accepted checks, networks and pools apply to one target only.
-    for (const option of ["accept", "network", "storage"]) next.delete(option);
-    if (host === null) next.delete("target");
-    else next.set("target", host);
-    setSearch(next, { replace: true });
-  };
+  // Accepted checks, networks and pools apply to one target only.
+  const choose = (host: string | null): void =>
+    changeSearch({ target: host ?? "", accept: "", network: "", storage: "" });
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!isReady || isFrozen) return;
@@ -206,7 +202,7 @@ function CheckAgain() {
 
 /** Lets the user override checks that block a migration. Its record and the audit log contain the user's name. */
 function AcceptBlocks({ checks }: { readonly checks: readonly CheckResult[] }) {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const { actor } = useCaller();
   const accepted = search.getAll("accept");
   const blocking = checks.filter(({ severity, rule }) => severity === "block" && canBeAccepted(rule));
@@ -214,13 +210,11 @@ function AcceptBlocks({ checks }: { readonly checks: readonly CheckResult[] }) {
   if (rules.length === 0) return null;
   const findingOf = (rule: string): string =>
     [...new Set(blocking.filter((check) => check.rule === rule).map(shortCheck))].join("; ");
-  const change = (rule: string, isOn: boolean): void => {
-    const next = new URLSearchParams(search);
-    next.delete("accept");
-    for (const other of accepted) if (other !== rule) next.append("accept", other);
-    if (isOn) next.append("accept", rule);
-    setSearch(next, { replace: true });
-  };
+  const change = (rule: string, isOn: boolean): void =>
+    changeSearch((next) => {
+      next.delete("accept", rule);
+      if (isOn) next.append("accept", rule);
+    });
   return (
     <fieldset className="tl-accept">
       <legend>Ignore failed checks</legend>

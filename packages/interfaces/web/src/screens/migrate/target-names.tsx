@@ -1,10 +1,10 @@
 /** Chooses the networks and the storage pool that a VM gets on its target. */
 import { useState } from "react";
-import { useSearchParams } from "react-router";
 import { isPoolOfFiles } from "@trunkline/migration";
 import type { MovePreview, NetworkChoice } from "@trunkline/model";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { ChoiceField } from "../../controls/text-field.tsx";
+import { useSearch } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import type { Options } from "../../moves/options.ts";
@@ -24,12 +24,9 @@ function selected(search: URLSearchParams, { from, to, match }: NetworkChoice): 
   return chosen?.slice(from.length + 1) ?? match ?? to;
 }
 
-/** The rendered address lags behind, so a quick second choice would undo the first. */
-const latestSearch = (): URLSearchParams => new URLSearchParams(window.location.search);
-
 export function TargetNames({ plain }: { readonly plain: MovePreview }) {
   const { target, networkChoices = [], outcome } = plain;
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   // A missing VLAN is repaired on the switch, unless packets have proven another network.
   const mayHelp =
     networkChoices.some(({ to, match }) => (match ?? to) !== to) ||
@@ -38,21 +35,16 @@ export function TargetNames({ plain }: { readonly plain: MovePreview }) {
     (outcome === "refused" && mayHelp) || search.has("network") || search.has("storage"),
   );
   const pools = useAnswer("storage.pools", {}, { everyMs: limits.slowRefreshMs, enabled: isOpen });
-  const set = (name: "network" | "storage", values: readonly string[]): void => {
-    const next = latestSearch();
-    next.set("target", target);
-    // The user has accepted the checks of the previous choice only.
-    for (const outdated of [name, "accept"]) next.delete(outdated);
-    for (const value of values) next.append(name, value);
-    setSearch(next, { replace: true });
-  };
+  const set = (name: "network" | "storage", change: (before: readonly string[]) => readonly string[]): void =>
+    changeSearch((next) => {
+      const values = change(next.getAll(name));
+      next.set("target", target);
+      // The user has accepted the checks of the previous choice only.
+      for (const outdated of [name, "accept"]) next.delete(outdated);
+      for (const value of values) next.append(name, value);
+    });
   const connect = (from: string, to: string): void =>
-    set("network", [
-      ...latestSearch()
-        .getAll("network")
-        .filter((pair) => !pair.startsWith(`${from}=`)),
-      `${from}=${to}`,
-    ]);
+    set("network", (pairs) => [...pairs.filter((pair) => !pair.startsWith(`${from}=`)), `${from}=${to}`]);
   const pool = search.get("storage") ?? "";
   const usable = (pools.data?.items ?? []).filter(
     ({ hosts, isActive, type }) => hosts.includes(target) && isActive && isPoolOfFiles(type),
@@ -78,7 +70,7 @@ export function TargetNames({ plain }: { readonly plain: MovePreview }) {
             label="Storage pool"
             value={pool}
             choices={poolNames.map((name) => [name, name === "" ? "Same as now" : name] as const)}
-            change={(name) => set("storage", name === "" ? [] : [name])}
+            change={(name) => set("storage", () => (name === "" ? [] : [name]))}
           />
         </div>
       )}

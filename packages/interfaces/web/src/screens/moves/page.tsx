@@ -1,5 +1,4 @@
 import { Button, Checkbox } from "@patternfly/react-core";
-import { useSearchParams } from "react-router";
 import { hostName } from "@trunkline/model";
 import type { InputOf } from "@trunkline/api";
 import { Stack } from "../../controls/columns.tsx";
@@ -8,6 +7,7 @@ import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { allPages } from "../../data/all-pages.ts";
 import { useService } from "../../data/service.ts";
+import { useSearch } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { byQueueOrder } from "../../frame/by-queue-order.ts";
 import { limits } from "../../limits.ts";
@@ -61,7 +61,7 @@ const msPerS = 1_000;
 const fewest = 2;
 
 export function Page() {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const vm = search.get("vm");
   const host = search.get("host");
   const cursor = search.get("before");
@@ -78,18 +78,17 @@ export function Page() {
     (await allPages(async (page) => await call("moves.list", { query: { ...filter, isOver: true, ...page } }))).filter(
       isShown,
     );
-  const set = (name: string, value: string | null): void => {
-    const next = new URLSearchParams(search);
-    if (value === null) next.delete(name);
-    else next.set(name, value);
-    setSearch(next);
-  };
+  const set = (name: string, value: string): void => changeSearch({ [name]: value }, { replace: false });
   const narrowed = [vm === null ? [] : `VM ${vm}`, host === null ? [] : `host ${host}`].flat().join(", ");
   return (
     <>
       <ScreenHead title="Migrations" beside={narrowed === "" ? undefined : `Filter: ${narrowed}`}>
         {narrowed !== "" && (
-          <Button variant="link" size="sm" onClick={() => setSearch({})}>
+          <Button
+            variant="link"
+            size="sm"
+            onClick={() => changeSearch({ vm: "", host: "", ended: "", before: "" }, { replace: false })}
+          >
             Show all
           </Button>
         )}
@@ -126,7 +125,7 @@ export function Page() {
                       id="ended"
                       label="Hide completed migrations"
                       isChecked={onlyBroken}
-                      onChange={(_, isChecked) => set("ended", isChecked ? "otherwise" : null)}
+                      onChange={(_, isChecked) => set("ended", isChecked ? "otherwise" : "")}
                     />
                   )}
                   {items.length === 0 && (

@@ -1,6 +1,6 @@
 import "./recommendations.css";
 import { Alert, Button } from "@patternfly/react-core";
-import { useSearchParams, useNavigate } from "react-router";
+import { useNavigate } from "react-router";
 import { commandLine, listText, planCostText } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
 import { useEffect, useRef } from "react";
@@ -15,6 +15,7 @@ import { Columns, Stack } from "../../controls/columns.tsx";
 import { bandOf } from "../../controls/load-bar.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
+import { useSearch } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { Age } from "../../show/age.tsx";
@@ -62,7 +63,7 @@ const columns: readonly Column<Row>[] = [
 const thresholds: readonly BalanceThreshold[] = [1, 2, 3, 4, 5];
 
 export function Page() {
-  const [search, setSearch] = useSearchParams();
+  const [search, changeSearch] = useSearch();
   const threshold = thresholds.find((each) => String(each) === search.get("threshold"));
   // Without a threshold in the address, the controller's threshold applies.
   const query = threshold === undefined ? {} : { threshold };
@@ -72,14 +73,9 @@ export function Page() {
     { everyMs: limits.previewRefreshMs },
   );
   const dismissed = new Set(search.getAll("without"));
-  const set = (change: (next: URLSearchParams) => void): void => {
-    const next = new URLSearchParams(search);
-    change(next);
-    setSearch(next, { replace: true });
-  };
   const toggle = (vm: string): void =>
-    set((next) => {
-      if (dismissed.has(vm)) next.delete("without", vm);
+    changeSearch((next) => {
+      if (next.has("without", vm)) next.delete("without", vm);
       else next.append("without", vm);
     });
   return (
@@ -116,7 +112,7 @@ export function Page() {
               <ThresholdChoice
                 threshold={threshold ?? plan.threshold}
                 counts={plan.movesByThreshold}
-                choose={(chosen) => set((next) => next.set("threshold", String(chosen)))}
+                choose={(chosen) => changeSearch({ threshold: String(chosen) })}
               />
               <HostTable plan={plan} />
             </Stack>
