@@ -156,9 +156,11 @@ describe("max-min fairness for random flows", () => {
           capacities,
         );
         const rates = ratesOf(flows, capacities);
+        // A tiny rate can be the rest of a large capacity, and then has the rounding error of that capacity.
+        const noiseBps = 64 * Number.EPSILON * Math.max(...capacities);
         order.forEach(({ at }, place) => {
           const [one, other] = [rates[at] ?? 0, shuffled[place] ?? 0];
-          if (one !== other) expect(Math.abs(one - other) / Math.max(one, other)).toBeLessThan(rounding);
+          if (one !== other) expect((Math.abs(one - other) - noiseBps) / Math.max(one, other)).toBeLessThan(rounding);
         });
       }),
     );
