@@ -5,6 +5,8 @@ export interface HostLink {
   readonly name: string;
   readonly mtu: number;
   readonly mac?: string;
+  /** Of a member of a bond: the card's address before it took that of the bond. */
+  readonly permanentMac?: string;
   readonly isUp: boolean;
   /** "bridge", "vlan", "bond", "tun", "veth", "openvswitch"…; absent for network cards. */
   readonly kind?: string;

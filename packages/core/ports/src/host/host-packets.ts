@@ -20,8 +20,9 @@ export interface FrameFilter {
   /** `others`: IPv4 traffic of all senders except `mac`, without the link protocols of switches. */
   readonly senders:
     | { readonly kind: "one" | "others"; readonly mac: string }
-    | { readonly kind: "listed"; readonly macs: readonly string[] };
-  /** A single tag limits the capture to its VLAN (0: untagged). With several tags, frames of all VLANs match. */
+    | { readonly kind: "listed"; readonly macs: readonly string[] }
+    | { readonly kind: "labelled"; readonly label: string };
+  /** A single tag limits the capture to its VLAN (0: untagged). With several tags or a label, frames of all VLANs match. */
   readonly tags?: readonly number[];
 }
 
@@ -46,10 +47,11 @@ export interface TestFrame {
   readonly tags: readonly number[];
   /** Pads the frame to a packet of this size, which is counted like an MTU. */
   readonly bytes?: number | undefined;
+  /** Eight hexadecimal digits in the payload, by which the receivers recognize the frame. */
+  readonly label?: string;
 }
 
 export interface FrameExchange {
-  /** A label has eight hexadecimal digits, by which the receivers recognize the frame. */
   readonly frames: readonly (TestFrame & { readonly label: string })[];
   /** The devices at which the host listens. */
   readonly devices: readonly string[];
@@ -62,8 +64,8 @@ export interface LabelledFrame extends Pick<TestFrame, "device" | "tags"> {
 
 export interface CountRequest extends Pick<CaptureRequest, "direction" | "seconds"> {
   readonly device: string;
-  /** Absent: frames of all senders. */
-  readonly senders?: readonly string[];
+  /** Counts only the test frames with these labels. Absent: all frames. */
+  readonly labels?: readonly string[];
   /** Ends the capture early. */
   readonly maxFrames?: number | undefined;
 }
@@ -74,6 +76,8 @@ export interface FrameCount {
   readonly tag: number;
   /** Absent for other protocols, and for link-local IPv6, which guests send even if they do not use IPv6. */
   readonly family?: AddressFamily | undefined;
+  /** Set for test frames. */
+  readonly label?: string | undefined;
   readonly frames: number;
   /** Size of the largest packet, counted like an MTU. */
   readonly bytes: number;
@@ -142,7 +146,7 @@ export interface HostPackets {
    * be captured. Rejects if the caller aborts.
    */
   captureFrame(request: CaptureRequest, signal: AbortSignal): Promise<Known<CapturedFrame | undefined>>;
-  /** Counts frames by sender, tag and family. Never rejects. */
+  /** Counts frames by sender, tag, family and label. Never rejects. */
   countFrames(request: CountRequest, signal: AbortSignal): Promise<Known<readonly FrameCount[]>>;
   /** Makes a bridge learn addresses at the port of a VM, as if the guest had sent from them. The entries age as usual. */
   teachBridge(

@@ -1,11 +1,11 @@
 /** Lets all hosts exchange the test frames of all networks at once, and repeats this for the networks that stay open. */
-import { createHash } from "node:crypto";
 import { hostGroups, unknown } from "@trunkline/migration";
 import type { HostGroups, NetworkMember, TestPass } from "@trunkline/migration";
 import { grouped } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { LabelledFrame, World } from "@trunkline/ports";
+import { labelOf } from "../facts/network/frame-senders.ts";
 import type { Inlet, NetworkEnd } from "./network-end.ts";
 
 const limits = {
@@ -115,5 +115,3 @@ async function exchange(
 }
 
 const keyOf = ({ device, tags, label }: LabelledFrame): string => `${device} ${tags.join()} ${label}`;
-
-const labelOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);

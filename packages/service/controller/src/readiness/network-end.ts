@@ -5,9 +5,9 @@ import { commandLine, renamedNic } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { TestFrame } from "@trunkline/ports";
 import { isBond } from "../discovery/link-stack.ts";
+import { portSender } from "../facts/network/frame-senders.ts";
 import { forwardingUplinks, linkOf, placeOf, portsOf, uplinksFor } from "../facts/network/vlan-proof-place.ts";
 import type { UplinkVlan } from "../facts/network/vlan-proof-place.ts";
-import { macOf } from "../facts/network/vlan-proof-return.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 
 export type TestOutcome = Omit<NetworkTest, "testedAt">;
@@ -61,13 +61,14 @@ export function networkEnd(
       message: `${portsOf(all).join(", ")} on ${host} has no link`,
       fix: "check the cable and the switch port",
     };
-  const { port: device, sends = 0 } = first;
-  // The switch knows the port's own address already. With several uplinks, it may know it at another one.
-  const own = portsOf(all).length === 1 ? linkOf(networking, device)?.mac : undefined;
+  const end = { networking, place: place.value };
+  const senders = uplinks.map((uplink) => portSender(end, uplink));
+  const { device, mac, tags } = senders.find((sender) => sender.mac.known) ?? portSender(end, first);
+  if (!mac.known) return untested(mac.why);
   return {
     host,
     uplinks,
-    frame: { device, mac: own ?? macOf(host, { device, tags: [] }), tags: sends === 0 ? [] : [sends] },
+    frame: { device, mac: mac.value, tags },
     inlets: uplinks.flatMap((uplink) => inletsOf(uplink, networking)),
     isTagged: uplinks.every((one) => one.outerVlan !== undefined || (one.sends !== 0 && !one.accepts.includes(0))),
   };

@@ -119,7 +119,14 @@ function linksOf({ name: device, shared: { network } }: Host): readonly HostLink
         [a, b].some((end) => end.device === device && end.port === name),
       );
       const isUp = cables.length === 0 || cables.some((cable) => cable.isUp);
-      return { name, mtu, isUp, isVlanAware: false, kind: name.startsWith("vnet") ? "tun" : undefined };
+      const kind = name.startsWith("vnet") ? "tun" : undefined;
+      return { name, mtu, isUp, isVlanAware: false, kind, mac: kind === "tun" ? undefined : cardAddress(device, name) };
     }),
   ]);
+}
+
+/** Returns a fixed address for each card of each host. */
+function cardAddress(host: string, card: string): string {
+  const hash = new TextEncoder().encode(`${host} ${card}`).reduce((sum, byte) => (sum * 131 + byte) % 2 ** 40, 0);
+  return `02${hash.toString(16).padStart(10, "0").replaceAll(/../g, ":$&")}`;
 }

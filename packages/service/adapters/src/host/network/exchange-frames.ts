@@ -7,27 +7,20 @@ import { unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
 import { captureStartS, timedCapture, whyNot } from "./capture-frame.ts";
-import { frameOf, sendCommand } from "./send-frames.ts";
-
-/** A test frame asks about a MAC address that consists of this prefix and the label. No switch learns this address. */
-const prefix = "02:74:";
+import { labelPrefix, sendCommand } from "./send-frames.ts";
 
 export async function exchangeFrames(
   shell: HostShell,
   { frames, devices, seconds }: FrameExchange,
   signal: AbortSignal,
 ): Promise<Known<readonly LabelledFrame[]>> {
-  const pairs = frames.flatMap(({ device, mac, tags, bytes, label }) => [
-    device,
-    frameOf(mac, tags, bytes, prefix + label),
-  ]);
   const longestS = seconds + captureStartS;
   const words = [
     summary,
     String(seconds),
     String(longestS),
     devices.join(" "),
-    ...(pairs.length === 0 ? ["true"] : sendCommand(pairs)),
+    ...(frames.length === 0 ? ["true"] : sendCommand(frames)),
   ];
   return await unknownOnError(async () => {
     const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal };
@@ -56,7 +49,7 @@ const progressLines = /^(?:tcpdump: verbose|listening on|\d+ packets? ).*\n/gm;
 
 /** Prints each label once, from lines such as "… vlan 30, p 0, ethertype Reverse ARP, Reverse Request who-is MAC tell MAC". */
 const summary = [
-  `match($0, /who-is ${prefix}/) { key = at " " substr($0, RSTART + RLENGTH, 11);`,
+  `match($0, /who-is ${labelPrefix}/) { key = at " " substr($0, RSTART + RLENGTH, 11);`,
   'for (i = 1; i < NF; i++) if ($i == "vlan") key = key " " ($(i + 1) + 0);',
   "if (!(key in seen)) { seen[key] = 1; print key; fflush() } }",
   'END { print "end" }',

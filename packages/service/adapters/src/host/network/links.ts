@@ -31,7 +31,7 @@ const linkSchema = z.object({
         })
         .partial()
         .optional(),
-      info_slave_data: z.object({ state: z.unknown() }).partial().optional(),
+      info_slave_data: z.object({ state: z.unknown(), perm_hwaddr: z.string() }).partial().optional(),
     })
     .optional(),
 });
@@ -56,6 +56,7 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
     lower: link,
     vlan,
     ...defined({
+      permanentMac: linkinfo?.info_slave_data?.perm_hwaddr,
       defaultVlan: isVlanAware ? defaultVlan : undefined,
       isStandby: linkinfo?.info_slave_data?.state === "BACKUP" ? (true as const) : undefined,
       isBlocked: linkinfo?.info_slave_data?.state === "blocking" ? (true as const) : undefined,

@@ -12,19 +12,17 @@ export async function sendReverseArp(
   frames: readonly TestFrame[],
   signal: AbortSignal,
 ): Promise<Known<true>> {
-  const pairs = frames.flatMap(({ device, mac, tags, bytes }) => [device, frameOf(mac, tags, bytes)]);
-  return await run(shell, sendCommand(pairs), signal);
+  return await run(shell, sendCommand(frames), signal);
 }
 
-/** @param pairs a device and its frame, in turns. */
-export const sendCommand = (pairs: readonly string[]): readonly string[] => [
+export const sendCommand = (frames: readonly TestFrame[]): readonly string[] => [
   "sh",
   "-c",
   script,
   "trunkline-send",
   perl,
   python,
-  ...pairs,
+  ...frames.flatMap((frame) => [frame.device, frameOf(frame)]),
 ];
 
 export async function teachBridge(
@@ -35,7 +33,7 @@ export async function teachBridge(
   signal: AbortSignal,
 ): Promise<Known<true>> {
   if (make === "openvswitch") {
-    const frames = addresses.map(({ mac, tag }) => frameOf(mac, tag === 0 ? [] : [tag]));
+    const frames = addresses.map(({ mac, tag }) => frameOf({ mac, tags: tag === 0 ? [] : [tag] }));
     return await run(shell, ["ovs-ofctl", "packet-out", name, port, "table", ...frames], signal);
   }
   const lines = addresses.map(
@@ -57,8 +55,12 @@ async function run(
   });
 }
 
-/** Returns a reverse ARP request (RFC 903) in hexadecimal digits. @param asked the address that it asks about. */
-export function frameOf(mac: string, tags: readonly number[], bytes = shortestPacketBytes, asked = mac): string {
+/** A labelled frame asks about a MAC address that consists of this prefix and the label. No switch learns this address. */
+export const labelPrefix = "02:74:";
+
+/** Returns a reverse ARP request (RFC 903) in hexadecimal digits. */
+function frameOf({ mac, tags, bytes = shortestPacketBytes, label }: Omit<TestFrame, "device">): string {
+  const asked = label === undefined ? mac : labelPrefix + label;
   const sender = mac.replaceAll(":", "");
   const tagged = tags.map((tag) => `8100${tag.toString(16).padStart(4, "0")}`).join("");
   const request = `0001080006040003${sender}00000000${asked.replaceAll(":", "")}00000000`;

@@ -5,12 +5,14 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { noShell } from "@trunkline/ports";
-import type { FrameCount, TestFrame } from "@trunkline/ports";
+import type { FrameCount, FrameExchange } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
+import { cableSenders, labelOf } from "./frame-senders.ts";
+import type { Sender } from "./frame-senders.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { portsOf, uplinksFor } from "./vlan-proof-place.ts";
 import type { NicEnd } from "./vlan-proof-place.ts";
-import { macOf, sendRepeatedly, sendersOf } from "./vlan-proof-return.ts";
+import { sendRepeatedly } from "./vlan-proof-return.ts";
 
 const limits = {
   /** Longest listening time of the first capture, and of the second one, which confirms a loss. */
@@ -62,10 +64,13 @@ export async function testFrames(
   const [from, to] = ends;
   const [sender, receiver] = [world.packets(from.host), world.packets(to.host)];
   if (sender === undefined || receiver === undefined) return kinds.map(() => unknown(noShell));
-  const frames = [control, ...kinds].flatMap((kind) => framesOf(from, kind));
+  const frames = [control, ...kinds].flatMap((kind) => framesOf(from, kinds, kind));
   const devices = portsOf([control, ...kinds].flatMap(({ tag }) => uplinksFor(to, tag)));
-  if (frames.length === 0 || devices.length === 0) return kinds.map(() => unknown("no uplink forwards the frames"));
-  const senders = [...new Set(frames.map(({ mac }) => mac))];
+  if (frames.length === 0 || devices.length === 0) {
+    const [withheld] = sendersOf(from, 0).flatMap(({ mac }) => (mac.known ? [] : [mac]));
+    return kinds.map(() => withheld ?? unknown("no uplink forwards the frames"));
+  }
+  const labels = [...new Set(frames.map(({ label }) => label))];
   const done = new AbortController();
   const until = AbortSignal.any([signal, done.signal]);
   let problem: Known<never> | undefined;
@@ -78,7 +83,7 @@ export async function testFrames(
   // Only one uplink leads to the other host, so the first capture with frames is enough.
   const listen = async (seconds: number, rounds: number): Promise<readonly Arrival[]> => {
     const captures = devices.map(async (device) => {
-      const request = { device, direction: "in", seconds, senders, maxFrames: rounds * frames.length } as const;
+      const request = { device, direction: "in", seconds, labels, maxFrames: rounds * frames.length } as const;
       const counts = await receiver.countFrames(request, until);
       if (counts.known && counts.value.length > 0) return counts.value.map((count) => ({ ...count, device }));
       if (!counts.known) problem ??= counts;
@@ -89,11 +94,11 @@ export async function testFrames(
   const sending = tryRead(sendRepeatedly(world, send, until));
   try {
     const first = await listen(limits.firstListenS, 1);
-    const isOpen = problem === undefined && !kinds.every((kind) => hasArrived(resultOf(ends, kind, first)));
+    const isOpen = problem === undefined && !kinds.every((kind) => hasArrived(resultOf(ends, kinds, kind, first)));
     const seconds = first.length === 0 ? limits.firstListenS : limits.secondListenS;
     const arrivals = isOpen ? [...first, ...(await listen(seconds, limits.confirmations))] : first;
     return kinds.map((kind) => {
-      const result = resultOf(ends, kind, arrivals);
+      const result = resultOf(ends, kinds, kind, arrivals);
       return hasArrived(result) ? result : (problem ?? result);
     });
   } finally {
@@ -102,26 +107,31 @@ export async function testFrames(
   }
 }
 
-/** Each active cable has one address for all VLANs, which differs from those of the test of the NIC's own VLAN. */
-const framesOf = (from: NicEnd, { tag, bytes }: FrameKind): readonly TestFrame[] =>
+const sendersOf = (from: NicEnd, tag: number): readonly Sender[] =>
   uplinksFor(from, tag)
     .filter(({ vlan }, _at, [first]) => vlan === first?.vlan)
-    .flatMap((uplink) => sendersOf(uplink, from.networking))
-    .filter(({ isStandby }) => !isStandby)
-    .map(({ device, tags }) => ({
-      device,
-      tags,
-      bytes,
-      mac: macOf(from.sender ?? `guests of ${from.host}`, { device, tags: [] }),
-    }));
+    .flatMap((uplink) => cableSenders(from, uplink))
+    .filter(({ isStandby }) => !isStandby);
 
-function resultOf([from, to]: Ends, kind: FrameKind, arrivals: readonly Arrival[]): Known<boolean> {
+/** Each active cable has one label for all frames of a test. Tests of other networks or kinds have other labels. */
+const framesOf = (from: NicEnd, kinds: readonly FrameKind[], { tag, bytes }: FrameKind): FrameExchange["frames"] =>
+  sendersOf(from, tag).flatMap(({ device, tags, mac }) => {
+    const label = labelOf(JSON.stringify([from.host, from.place, device, kinds]));
+    return mac.known ? [{ device, tags, bytes, mac: mac.value, label }] : [];
+  });
+
+function resultOf(
+  [from, to]: Ends,
+  kinds: readonly FrameKind[],
+  kind: FrameKind,
+  arrivals: readonly Arrival[],
+): Known<boolean> {
   const uplinks = uplinksFor(to, kind.tag);
   const isInVlan = ({ device, tag }: Arrival): boolean =>
     uplinks.some(({ port, accepts }) => port === device && accepts.includes(tag));
-  const cables = framesOf(from, kind)
+  const cables = framesOf(from, kinds, kind)
     // Only small frames of the same VLAN show that the size is the cause.
-    .map(({ mac }) => arrivals.filter((one) => one.mac === mac && (kind.bytes === undefined || isInVlan(one))))
+    .map(({ label }) => arrivals.filter((one) => one.label === label && (kind.bytes === undefined || isInVlan(one))))
     .filter((ofCable) => ofCable.length > 0);
   const lacking = cables.filter((ofCable) => !ofCable.some((one) => isInVlan(one) && one.bytes >= (kind.bytes ?? 0)));
   if (cables.length > 0 && lacking.length === 0) return known(true);

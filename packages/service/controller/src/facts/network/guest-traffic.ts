@@ -68,11 +68,6 @@ export class GuestTrafficTests {
   readonly #registered = new RecentMap<Shared<Known<readonly RegisteredVlans[]>>>();
   readonly #tests = new RecentMap<Shared<readonly FrameTest[]>>();
   readonly #equalTests = new SharedWork<readonly FrameTest[]>();
-  readonly #sending = new Set<{
-    readonly host: HostName;
-    readonly frames: string;
-    readonly result: Promise<unknown>;
-  }>();
 
   constructor(world: ProofWorld) {
     this.#world = world;
@@ -101,7 +96,7 @@ export class GuestTrafficTests {
         })),
       );
       const results: GuestTraffic[] = [];
-      // The NICs take turns, because their test frames have the same sender.
+      // The NICs take turns, which limits the captures on each host.
       for (const nic of heard) results.push(await this.#trafficOf(question, nic, signal));
       return results;
     };
@@ -216,29 +211,11 @@ export class GuestTrafficTests {
       return kinds.map(() => ({ arrives: unknown("it is tested when the migration starts") }));
     const havePassed = (tests: readonly FrameTest[]): boolean => tests.every(({ arrives }) => hasArrived(arrives));
     if (recent !== undefined) return await recent;
-    const work = async (wanted: AbortSignal) => await this.#testInTurn(question, ends, kinds, wanted);
+    const work = async (wanted: AbortSignal) => await testKinds(this.#world, question, ends, kinds, wanted);
     const tests = tryRead(this.#equalTests.ask(key, work, signal)).then((read) =>
       read.known ? read.value : kinds.map(() => ({ arrives: read })),
     );
     return await this.#share(this.#tests, key, tests, havePassed, signal);
-  }
-
-  /** All test frames of a host have one sender. Frames of another kind would fill the capture, and look like a loss. */
-  async #testInTurn(
-    question: TrafficQuestion,
-    ends: Ends,
-    kinds: readonly FrameKind[],
-    signal: AbortSignal,
-  ): Promise<readonly FrameTest[]> {
-    const [{ host, place }] = ends;
-    const frames = JSON.stringify([kinds, place]);
-    const others = [...this.#sending].filter((other) => other.host === host && other.frames !== frames);
-    const result = Promise.allSettled(others.map(async (other) => await other.result)).then(
-      async () => await testKinds(this.#world, question, ends, kinds, signal),
-    );
-    const own = { host, frames, result };
-    this.#sending.add(own);
-    return await result.finally(() => this.#sending.delete(own));
   }
 
   #recent<Result>(cache: RecentMap<Shared<Result>>, key: string): Promise<Result> | undefined {

@@ -119,7 +119,7 @@ export class NetworkMatches {
     const tests = ends.map(async (to, at) => {
       const [result] = await testBothWays(
         this.#world,
-        [asSender(from), asSender(to)],
+        [from, to],
         [{ tag: 0 }],
         AbortSignal.any([signal, done.signal]),
       );
@@ -137,6 +137,3 @@ export class NetworkMatches {
 }
 
 const textOf = ({ host, place }: NicEnd): string => JSON.stringify([host, place]);
-
-/** Each network sends from its own address, so that the frames of a parallel test in another VLAN do not count. */
-const asSender = (end: NicEnd): NicEnd => ({ ...end, sender: textOf(end) });

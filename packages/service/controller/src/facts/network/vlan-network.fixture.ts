@@ -34,6 +34,8 @@ export interface Wiring {
   /** One switch port for each card of the target. The switch sends the VM's broadcasts through the first. */
   readonly ports: readonly PortMode[];
   readonly hasStandby?: boolean;
+  /** The member whose address the bond has taken. Default: the first. */
+  readonly lendingMember?: number;
   /** The switch adds a tag with VLAN 0 to untagged frames. */
   readonly hasPriorityTags?: boolean;
   readonly hasTcpdump: boolean;
@@ -103,9 +105,12 @@ interface Passage {
   readonly host: HostName;
   readonly direction: string;
   readonly mac: string;
+  readonly label?: string | undefined;
   readonly tag: number;
   readonly atMs: number;
 }
+
+export const cardAddress = (host: HostName, card: number): string => `0c:00:00:00:0${host.slice(1)}:0${card}`;
 
 const printed = (stdout: string, stderr = "", status = 0): ShellResult => ({ status, stdout, stderr });
 
@@ -114,6 +119,8 @@ export class VlanNetwork {
   announcements = 0;
   /** Number of captures for the VM's frames on the target. */
   captures = 0;
+  /** The card and source address of each frame that the target has sent. */
+  readonly senders = new Set<string>();
   readonly #passages: Passage[] = [];
   readonly #tables = new Map<HostName, Map<string, { readonly ifname: string; readonly atMs: number }>>([
     [source, new Map()],
@@ -180,6 +187,7 @@ export class VlanNetwork {
     const device = (ifname: string, master?: string, linkinfo: object = {}, link?: string): object => ({
       ifname,
       mtu: 1500,
+      address: cardAddress(host, this.wiring.lendingMember ?? 0),
       flags: ["UP"],
       master,
       link,
@@ -191,7 +199,7 @@ export class VlanNetwork {
       device("br0", undefined, { info_kind: "bridge", info_data: { vlan_filtering: Number(this.#isVlanAware) } }),
       device(lower, master, cards.length > 1 ? { info_kind: "bond" } : {}),
       ...(cards.length > 1 ? cards : []).map((card, at) =>
-        device(card, lower, { info_slave_data: { state: stateOf(at) } }),
+        device(card, lower, { info_slave_data: { state: stateOf(at), perm_hwaddr: cardAddress(host, at) } }),
       ),
       ...(uplink === lower ? [] : [device(uplink, "br0", { info_kind: "vlan", info_data: { id: vlan } }, lower)]),
     ];
@@ -252,11 +260,11 @@ export class VlanNetwork {
   }
 
   /** A capture sees a frame before the bridge filters it. */
-  #receive(host: HostName, mac: string, wireTag: number | undefined): void {
+  #receive(host: HostName, mac: string, wireTag: number | undefined, label?: string): void {
     const { mode, uplink } = this.#side(host);
     if (wireTag === undefined || (mode === "sub-interface" && wireTag !== vlan)) return;
     const tag = mode === "sub-interface" ? 0 : wireTag;
-    this.#passages.push({ host, direction: "in", mac, tag, atMs: this.#clock.nowMs() });
+    this.#passages.push({ host, direction: "in", mac, label, tag, atMs: this.#clock.nowMs() });
     if (mode === "sub-interface" || mode === "card" || isAdmitted(mode, tag))
       this.#tables.get(host)?.set(mac, { ifname: uplink, atMs: this.#clock.nowMs() });
   }
@@ -289,12 +297,14 @@ export class VlanNetwork {
   #send(command: readonly string[]): ShellResult {
     const { cards, lower, uplink } = this.#side(target);
     for (const [at, frame] of command.entries()) {
-      const [, sender, tag] = /^f{12}(\w{12})(?:8100(\w{4}))?8035/.exec(frame) ?? [];
+      const [, sender, tag, label] = /^f{12}(\w{12})(?:8100(\w{4}))?8035\w{40}(\w{8})/.exec(frame) ?? [];
       if (sender === undefined) continue;
       const device = command[at - 1] ?? "";
       const wireTag = device === uplink && uplink !== lower ? vlan : Number.parseInt(tag ?? "0", 16);
       const port = this.wiring.ports[Math.max(0, cards.indexOf(device))] ?? "missing";
-      if (isAdmitted(port, wireTag)) this.#receive(source, sender.replaceAll(/..(?!$)/g, "$&:"), vlan);
+      const mac = sender.replaceAll(/..(?!$)/g, "$&:");
+      this.senders.add(`${device} ${mac}`);
+      if (isAdmitted(port, wireTag)) this.#receive(source, mac, vlan, label);
     }
     return printed("");
   }
@@ -303,7 +313,8 @@ export class VlanNetwork {
     const after = (word: string): string => command[command.indexOf(word) + 1] ?? "";
     const filter = command.slice(command.indexOf("-i") + 2).join(" ");
     const isPriority = this.wiring.hasPriorityTags === true && host === target && this.wiring.host !== "sub-interface";
-    const matches = ({ mac, tag }: Passage): boolean => {
+    const matches = ({ mac, label, tag }: Passage): boolean => {
+      if (filter.includes("ether[")) return filter.includes(`0x${label}`);
       if (!filter.includes(`ether src ${mac}`) || filter.includes("not ether src")) return false;
       if (filter.includes("not vlan")) return tag === 0 && !isPriority;
       return !filter.includes("vlan") || after("vlan") === String(tag);

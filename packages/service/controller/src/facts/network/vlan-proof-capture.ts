@@ -27,6 +27,8 @@ export interface WantedFrame {
   readonly mac: string;
   /** For `others`: accepts only these senders. */
   readonly members?: readonly string[];
+  /** For `arriving`: a capture accepts only test frames with this label. A MAC table shows any frame of `mac`. */
+  readonly label?: string;
   readonly port?: string;
   readonly inAnyVlan?: boolean;
   readonly seconds: number;
@@ -93,7 +95,8 @@ export async function captureWhileSent(
   return unknown(`the sending host was too slow to send test frames while ${host} listened`);
 }
 
-function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, inAnyVlan }: WantedFrame): FrameFilter {
+function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, label, inAnyVlan }: WantedFrame): FrameFilter {
+  if (label !== undefined) return { senders: { kind: "labelled", label } };
   const tags = [...new Set(uplinks.flatMap(({ accepts }) => accepts))];
   if (members !== undefined) return { senders: { kind: "listed", macs: members }, tags };
   const senders = { kind: kind === "others" ? "others" : "one", mac } as const;

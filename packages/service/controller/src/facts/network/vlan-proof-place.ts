@@ -60,8 +60,6 @@ export interface NicEnd {
   readonly nic: VmNic;
   readonly networking: NetworkingReading;
   readonly place: UplinkPlace;
-  /** Decides the MAC address of test frames. Default: one address for all networks of a cable. */
-  readonly sender?: string;
 }
 
 /** @returns undefined if the NIC's network ends at the host, or if the host's list of devices lacks the bridge. */

@@ -8,7 +8,7 @@ import { Knowledge } from "../../knowledge/knowledge.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { fabricNow } from "../../network/fabric-now.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { JumpingClock, VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
+import { JumpingClock, VlanNetwork, cableWorks, cardAddress, source, target } from "./vlan-network.fixture.ts";
 import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
 import { VlanProofCache } from "./vlan-proof-cache.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
@@ -192,6 +192,29 @@ describe("a test with packets", () => {
   it("proves only the VLAN of the frame on a NIC with a trunk", async () => {
     const [proof] = await prove(new VlanNetwork(working, clock), { vlans: [10, 110], isTrunk: true });
     expect(proof).toMatchObject({ isHeard: known(true), vlan: 110, untested: ["VLAN 10"] });
+  });
+});
+
+describe.each([true, false])("the source addresses of test frames (tcpdump: %s)", (hasTcpdump) => {
+  const [first, second] = [cardAddress(target, 0), cardAddress(target, 1)];
+  const bond = { ports: ["tagged", "tagged"] } as const;
+
+  it.each<[string, Partial<Wiring>, readonly string[]]>([
+    ["a card uses its own", { host: "native", ports: ["native"] }, [`eth0 ${first}`]],
+    ["the active members of a bond use that of the bond", bond, [`eth0 ${first}`, `eth1 ${first}`]],
+    ["a standby member uses its permanent one", { ...bond, hasStandby: true }, [`eth0 ${first}`, `eth1 ${second}`]],
+  ])("%s", async (_name, change, senders) => {
+    const network = new VlanNetwork({ ...working, ...change, hasTcpdump }, clock);
+    const [proof] = await prove(network);
+    expect([...network.senders]).toEqual(senders);
+    expect(proof?.returns?.map(({ hasArrived }) => hasArrived)).toEqual(senders.map(() => known(true)));
+  });
+
+  it("a standby member whose address the bond uses stays silent and untested", async () => {
+    const network = new VlanNetwork({ ...working, ...bond, hasStandby: true, lendingMember: 1, hasTcpdump }, clock);
+    const [proof] = await prove(network);
+    expect([...network.senders]).toEqual([`eth0 ${second}`]);
+    expect(proof?.returns?.map(({ hasArrived }) => hasArrived.known)).toEqual([true, false]);
   });
 });
 

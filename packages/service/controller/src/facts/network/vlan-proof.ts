@@ -4,6 +4,7 @@
  *
  * INVARIANTS
  * - Only the VM's own QEMU sends frames with the VM's address, so no MAC table learns a wrong port.
+ * - Test frames have addresses of the target's own cards.
  * - A frame counts only if the bridge would pass it to the NIC.
  * - The target sends only ARP probes (RFC 5227, section 2.1.1: no sender address) and reverse ARP, which change no ARP cache.
  * - The test ends within seconds and configures nothing. The last announcement is sent before the promise resolves, so none follows the VM's migration.
@@ -112,7 +113,9 @@ async function proofOfArrival(
   const { uplink } = frame;
   assert(uplink !== undefined, "the bridge accepts the frame");
   const returns =
-    question.isOneWay === true ? undefined : await testReturn(world, question, here, { ...frame, uplink }, signal);
+    question.isOneWay === true
+      ? undefined
+      : await testReturn(world, question, { here, there }, { ...frame, uplink }, signal);
   const isLost = returns?.some(({ hasArrived }) => hasArrived.known && !hasArrived.value) === true;
   const hasLink = ({ cables }: UplinkVlan): boolean => cables.length === 0 || cables.some(({ isUp }) => isUp);
   const isTagOpen = frame.tag === undefined && uplink.vlan === undefined;
