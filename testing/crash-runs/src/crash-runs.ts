@@ -7,6 +7,7 @@ import { failoverRun } from "./failover-run.ts";
 import { outsiderRun } from "./outsider-run.ts";
 import { powerRun } from "./power-run.ts";
 import type { Hit } from "./kill-points.ts";
+import { drawCopyScenario } from "./copy-scenario.ts";
 import { recoveryRun } from "./recovery-run.ts";
 import { taskRun } from "./task-run.ts";
 import { updateRun } from "./update-run.ts";
@@ -22,6 +23,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "live-anywhere": lifeRun,
   "cut-anywhere": cutOffRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
+  "copy-anywhere": async (seed) => await diskRun(seed, drawCopyScenario(seed)),
   "update-anywhere": async (seed) => await updateRun(seed),
   "manager-anywhere": async (seed) => await managerRun(seed),
   "task-anywhere": async (seed) => await taskRun(seed),

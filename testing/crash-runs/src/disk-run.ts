@@ -4,6 +4,7 @@
  * the records are compared with the cluster.
  * Invariants in addition to those that the simulator checks at every instant (`stale-disk`, `split-disk`,
  * `removed-in-use`, `wrong-disk`, `runs-twice`):
+ * - `called-unused`: `disk leftovers` gives no reason to keep an image that alone has the last writes of a VM.
  * - `left-over`: at the end nobody uses an image, and it is not listed as left behind.
  * - `lost-description`: the host of a VM does not know a snapshot or checkpoint, or a disk move has lost its data.
  * - `untrue`: the record of a disk's last move names another image than the VM uses.
@@ -19,7 +20,7 @@ import { SeededRandom, SimulatedCluster, VirtualClock, storeOfProcess } from "@t
 import type { Call, CallFault, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
 import { callsOfDisks, drawDiskScenario } from "./disk-scenario.ts";
-import type { DiskFault, DiskScenario, PlannedDiskMove } from "./disk-scenario.ts";
+import type { DiskFault, DiskScenario, PlannedDiskMove, PlannedMigration } from "./disk-scenario.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
 import type { KillPoint, KillPointWatch } from "./kill-points.ts";
@@ -46,7 +47,7 @@ class Run {
   readonly #cluster: SimulatedCluster;
   readonly #dueFaults: DiskFault[];
   readonly #plannedMoves: PlannedDiskMove[];
-  readonly #migrations: DiskScenario["migrations"][number][];
+  readonly #migrations: PlannedMigration[];
   readonly #foreign = new Set<string>();
   #faultsEndMs = 0;
 
@@ -98,6 +99,7 @@ class Run {
     }
     const { service } = await this.#begin(store, undefined, () => undefined);
     await this.#settle(store);
+    await this.#judgeLeftovers(service);
     await this.#removeLeftovers(service, store);
     // A removal can trigger a fault.
     if (this.#clock.nowMs() < this.#faultsEndMs) await this.#settle(store);
@@ -160,6 +162,7 @@ class Run {
     if ("call" in fault.at) this.#dueFaults.splice(at, 1);
     this.#faultsEndMs = Math.max(this.#faultsEndMs, this.#clock.nowMs() + inMs + lagMs + forMs);
     await this.#clock.sleep(inMs + lagMs, never());
+    if (kind === "visited" || kind === "written" || kind === "filled") return await this.#byOutsider(fault);
     const { id } = this.#cluster.vm(vm);
     const { hosts } = this.#cluster;
     const running = hosts.find(({ copies }) => copies.has(id));
@@ -180,6 +183,28 @@ class Run {
       await this.#clock.sleep(forMs, never());
       this.#repair(host.name);
     }
+  }
+
+  /** The outsider leaves a VM alone that runs, or that two hosts define. */
+  async #byOutsider({ kind, vm, forMs }: DiskFault): Promise<void> {
+    const { hosts, outsider } = this.#cluster;
+    if (kind === "filled") {
+      this.#run.log("a backup fills the pools of the hosts");
+      const deletions = hosts.map(({ name }) => outsider.fillPool(name, "own", filledFreeShare));
+      await this.#clock.sleep(forMs, never());
+      for (const deleteFile of deletions) deleteFile();
+      return;
+    }
+    const { id } = this.#cluster.vm(vm);
+    const [host, ...others] = hosts.filter(({ definitions }) => definitions.has(id));
+    if (host === undefined || others.length > 0 || this.#cluster.copiesOf(vm).length > 0) return;
+    const refusal = kind === "written" ? outsider.writeImage(vm, host.name, "vda") : outsider.start(vm, host.name);
+    this.#run.log(`fault: ${kind} at ${vm} on ${host.name}: ${refusal ?? "done"}`);
+    const outcome = `${kind} ${refusal === undefined ? "done" : "refused"}`;
+    this.#run.outcomes[outcome] = (this.#run.outcomes[outcome] ?? 0) + 1;
+    if (kind === "written" || refusal !== undefined) return;
+    await this.#clock.sleep(forMs, never());
+    outsider.shutDownGuest(vm, host.name);
   }
 
   #hasNeverRun(vm: string): boolean {
@@ -242,11 +267,11 @@ class Run {
   async #migrate(
     service: Service,
     process: SimulatedProcess,
-    { vm, target, afterMs }: DiskScenario["migrations"][number],
+    { vm, target, afterMs, ...copies }: PlannedMigration,
   ): Promise<void> {
     await process.world.clock.sleep(afterMs, never());
     const options = { driver: "client", mode: "auto", handover: false, priority: 0, queue: true } as const;
-    const done = service.moves.request({ vm, target: hostName(target), ...options }, "ann");
+    const done = service.moves.request({ vm, target: hostName(target), ...options, ...copies }, "ann");
     await done.then(
       () => this.#run.log(`requested: migration of ${vm} to ${target}`),
       (error: unknown) => this.#run.log(`refused: migration of ${vm} to ${target}: ${messageOf(error)}`),
@@ -257,6 +282,7 @@ class Run {
   async #startStopped(service: Service, process: SimulatedProcess): Promise<void> {
     while (process.isAlive) {
       await process.world.clock.sleep(operatorMs, never());
+      if (this.#clock.nowMs() < (this.#scenario.startsAfterMs ?? 0)) continue;
       for (const { id, name } of this.#cluster.vms.filter((vm) => this.#cluster.copiesOf(vm.name).length === 0))
         await service.vms.power(id, { action: "start" }, "ann", never()).then(
           ({ host }) => this.#run.log(`ann starts ${name} on ${host}`),
@@ -269,6 +295,15 @@ class Run {
     while (process.isAlive && this.#scenario.removesLeftovers) {
       await process.world.clock.sleep(cleanUpMs, never());
       await this.#removeLeftovers(service, store);
+    }
+  }
+
+  async #judgeLeftovers({ storage }: Service): Promise<void> {
+    for (const { host, path, why } of await storage.leftovers(never())) {
+      const { spec, shared } = this.#cluster.host(host);
+      const image = shared.storage.find(spec, path);
+      if (why.length === 0 && image !== undefined && shared.disks.loserOf(image) !== undefined)
+        this.#run.violate("called-unused", `${path} on ${host} alone has the last writes, but is listed as unused`);
     }
   }
 
@@ -312,6 +347,11 @@ class Run {
     const doubtful = await this.#vmsInDoubt(disks);
     for (const { request } of await journal.unfinished())
       this.#run.violate("unsettled", `the migration of ${request.vmName} has not ended`);
+    for (const { request, state } of await journal.pageMoves({ limit: limits.simulatedMoves })) {
+      if (request.plan?.disks === undefined) continue;
+      const outcome = `copy ${state.phase}${request.guest === "off" ? " of a stopped VM" : ""}`;
+      outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
+    }
     const judged = new Set<string>();
     for (const move of moves) {
       const { request, state, report } = move;
@@ -386,6 +426,8 @@ function textOf(state: JournalDiskMove["state"]): string {
 }
 
 const lostAnswerRatio = 0.01;
+/** Less than the reserve of a pool. */
+const filledFreeShare = 0.01;
 const cleanUpMs = 9_000;
 const operatorMs = 15_000;
 const lifeOfControllerMs = 60_000;

@@ -1,3 +1,4 @@
+import type { MoveOptions } from "@trunkline/model";
 import { SeededRandom, oneSwitch } from "@trunkline/simulator";
 import type { CallName, ClusterSpec, DiskSpec, VmSpec } from "@trunkline/simulator";
 
@@ -5,6 +6,8 @@ import type { CallName, ClusterSpec, DiskSpec, VmSpec } from "@trunkline/simulat
  * `power`: the host loses power for a while. `daemon-dies`, `daemon-hangs`: its libvirtd. `emulator`: QEMU of the VM.
  * `both`: libvirtd and then QEMU, which has the effect of a loss of power. `switched`: a person moves the disk with virsh.
  * `removed`: a person removes the image that the VM uses. `started`: a person starts a stopped VM with virsh.
+ * `visited`: the same, and the person stops the VM again. `written`: a tool writes to the first image of a stopped VM.
+ * `filled`: a backup takes nearly all room of the hosts' own pools for a while.
  */
 export type DiskFaultKind =
   | "power"
@@ -14,7 +17,10 @@ export type DiskFaultKind =
   | "both"
   | "switched"
   | "removed"
-  | "started";
+  | "started"
+  | "visited"
+  | "written"
+  | "filled";
 
 export interface DiskFault {
   readonly kind: DiskFaultKind;
@@ -36,15 +42,23 @@ export interface PlannedDiskMove {
   readonly cancelledAfterMs?: number;
 }
 
+export interface PlannedMigration extends Pick<MoveOptions, "copyStorage" | "storage" | "allowOffline"> {
+  readonly vm: string;
+  readonly target: string;
+  readonly afterMs: number;
+}
+
 export interface DiskScenario {
   readonly spec: ClusterSpec;
   readonly moves: readonly PlannedDiskMove[];
-  readonly migrations: readonly { readonly vm: string; readonly target: string; readonly afterMs: number }[];
+  readonly migrations: readonly PlannedMigration[];
   readonly faults: readonly DiskFault[];
   /** VMs that their hosts start after a loss of power, before anybody asks. */
   readonly autostarted: readonly string[];
   /** The operator asks to delete all images that are left behind, again and again. */
   readonly removesLeftovers: boolean;
+  /** The operator starts no VM before this time. Default: 0. */
+  readonly startsAfterMs?: number;
   /** The first start that a controller orders hangs for this time, and then fails. */
   readonly startHangsMs?: number | undefined;
 }

@@ -45,6 +45,19 @@ export interface MachineNetwork {
   readonly productUuid?: string;
 }
 
+export interface DefinitionMove {
+  readonly id: VmId;
+  readonly name: string;
+  readonly renames?: Renames | undefined;
+  /** Runs when the VM can no longer start on the source, before the target gets it. A rejection keeps the VM there. */
+  readonly beforeCommit?: (() => Promise<void>) | undefined;
+}
+
+export interface CopiedImage {
+  /** @throws host.failed if the old image has changed since the copy began; host.unreachable. */
+  requireUnchanged(signal: AbortSignal): Promise<void>;
+}
+
 export interface World extends HostPorts, ManagedView {
   /** Current inventory. `attach` and `detach` replace it with a new immutable value. */
   readonly inventory: Inventory;
@@ -78,17 +91,18 @@ export interface World extends HostPorts, ManagedView {
    * Moves the definition of a stopped VM to another host. Its disks are not moved.
    * @throws host.unreachable, host.failed.
    */
-  moveDefinition(
-    source: HostName,
-    target: HostName,
-    vm: { readonly id: VmId; readonly name: string; readonly renames?: Renames | undefined },
-    signal: AbortSignal,
-  ): Promise<void>;
+  moveDefinition(source: HostName, target: HostName, vm: DefinitionMove, signal: AbortSignal): Promise<void>;
   /**
    * Copies an image that no VM uses into an empty image of another host, by default at the same path.
-   * @throws host.unreachable; host.failed, also if the image changes meanwhile or has a backing image.
+   * @throws host.unreachable; host.failed, also if the image has a backing image.
    */
-  copyImage?(source: HostName, target: HostName, path: string, signal: AbortSignal, targetPath?: string): Promise<void>;
+  copyImage?(
+    source: HostName,
+    target: HostName,
+    path: string,
+    signal: AbortSignal,
+    targetPath?: string,
+  ): Promise<CopiedImage>;
   openHandover(source: HostName, target: HostName, vm: VmDescription, move: MoveId): FrameHandover | string;
   /**
    * Removes the forwarding rules of a crashed controller. Never rejects, because an unreachable switch must not

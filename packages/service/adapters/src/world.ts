@@ -5,7 +5,7 @@ import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
-import { copyImage } from "./libvirt/storage/copy-image.ts";
+import { copyImage, requireVersion } from "./libvirt/storage/copy-image.ts";
 import { moveDefinition } from "./libvirt/move-definition.ts";
 import type { DefinitionEnd } from "./libvirt/move-definition.ts";
 import { openTransfer } from "./libvirt/transfer.ts";
@@ -81,25 +81,25 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     if (host === undefined) throw unknownHost(name, inventory);
     return host;
   };
-  const betweenHosts = async (
+  const onHost = async <Result>(
+    host: HostName,
+    signal: AbortSignal,
+    work: (end: DefinitionEnd) => Promise<Result>,
+  ): Promise<Result> => {
+    const connection = await libvirtOf(find(host), ssh)(signal);
+    try {
+      return await work({ host, connection });
+    } finally {
+      await connection.close();
+    }
+  };
+  const betweenHosts = async <Result>(
     source: HostName,
     target: HostName,
     signal: AbortSignal,
-    work: (from: DefinitionEnd, to: DefinitionEnd) => Promise<void>,
-  ): Promise<void> => {
-    const open = async (host: HostName) => ({ host, connection: await libvirtOf(find(host), ssh)(signal) });
-    const from = await open(source);
-    try {
-      const to = await open(target);
-      try {
-        await work(from, to);
-      } finally {
-        await to.connection.close();
-      }
-    } finally {
-      await from.connection.close();
-    }
-  };
+    work: (from: DefinitionEnd, to: DefinitionEnd) => Promise<Result>,
+  ): Promise<Result> =>
+    await onHost(source, signal, async (from) => await onHost(target, signal, async (to) => await work(from, to)));
   // A shell must stay the same object, because the tools that need sudo are remembered for it.
   const sshShells = new WeakMap<object, HostShell>();
   const shellFor = (host: InventoryHost): HostShell | undefined => {
@@ -176,12 +176,16 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       await betweenHosts(source, target, signal, async (from, to) => await moveDefinition(from, to, vm, signal));
     },
     copyImage: async (source, target, path, signal, targetPath) => {
-      await betweenHosts(
+      const version = await betweenHosts(
         source,
         target,
         signal,
         async (from, to) => await copyImage(from, to, path, signal, targetPath),
       );
+      return {
+        requireUnchanged: async (later) =>
+          await onHost(source, later, async (from) => await requireVersion(from, path, version, later)),
+      };
     },
     openHandover: (source, target, vm, move) => openFrameHandover(find(source), find(target), vm, move),
     clearHandover: async (source, target, move) => {

@@ -5,6 +5,7 @@
 import { vmId } from "@trunkline/model";
 import type { Copy, Ending, Host } from "../host/host.ts";
 import type { PowerSupply } from "../host/power-supply.ts";
+import { folderOf } from "../host/storage.ts";
 import type { Vm } from "../host/vm.ts";
 import { pace } from "../limits.ts";
 
@@ -63,6 +64,29 @@ export class Outsider {
 
   destroy(vm: string, host: string): void {
     this.#end(vm, host, "destroyed with virsh", { reason: "destroyed" });
+  }
+
+  /** Like `qemu-io` on a disk of a stopped VM. @returns why the write is refused; undefined if it is acknowledged. */
+  writeImage(vm: string, name: string, disk: string): string | undefined {
+    const host = this.#cluster.host(name);
+    const { storage, disks, timers } = host.shared;
+    const path = host.definitions.get(this.#cluster.vm(vm).id)?.disks.get(disk)?.path;
+    const image = path === undefined || host.power !== "on" ? undefined : storage.find(host.spec, path);
+    if (image === undefined) return "No such file or directory";
+    if (disks.isOpen(image)) return 'Failed to get "write" lock';
+    image.writtenMs = timers.nowMs();
+    disks.setNewest(image);
+    return undefined;
+  }
+
+  /** Writes a file that leaves this share of a storage pool free. @returns the function that deletes the file. */
+  fillPool(name: string, pool: string, freeShare: number): () => void {
+    const { spec, shared } = this.#cluster.host(name);
+    const { capacityBytes, availableBytes } = shared.storage.room(spec, pool);
+    const heldBytes = Math.max(0, availableBytes - capacityBytes * freeShare);
+    const path = `${folderOf(pool)}/backup-${shared.timers.nowMs()}.tar`;
+    shared.storage.write(spec, path, path, { format: "raw", capacityBytes: heldBytes, heldBytes });
+    return () => shared.storage.remove(spec, path);
   }
 
   /** Like `virsh managedsave`, which refuses transient VMs and VMs with a job. */

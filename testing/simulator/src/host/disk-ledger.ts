@@ -177,11 +177,18 @@ export class DiskLedger {
     const named = stored.find((use) => use.image === image);
     if (opened !== undefined) reportViolation(opened, "has it open");
     else if (named !== undefined) reportViolation(named, "is defined with it");
-    else if (this.#newest.get(image.holds) === image) {
-      const others = stored.filter((use) => use.image?.holds === image.holds);
-      const isWhole = others.some((use) => use.image !== undefined && this.#ageOf(use.image) >= this.#ageOf(image));
-      if (others[0] !== undefined && !isWhole) reportViolation(others[0], "has no other image with its last writes");
+    else {
+      const loser = this.loserOf(image);
+      if (loser !== undefined) reportViolation(loser, "has no other image with its last writes");
     }
+  }
+
+  /** Returns the VM whose last writes are only in this image, although its definition names another one. */
+  loserOf(image: DiskImage): Use | undefined {
+    if (this.#newest.get(image.holds) !== image) return undefined;
+    const others = [...this.#stored.values()].flat().filter((use) => use.image?.holds === image.holds);
+    const isWhole = others.some((use) => use.image !== undefined && this.#ageOf(use.image) >= this.#ageOf(image));
+    return isWhole ? undefined : others[0];
   }
 
   #ageOf(image: DiskImage): number {

@@ -100,6 +100,8 @@ export class Host {
   onStop: ((copy: Copy, ending: Ending) => void) | undefined;
   readonly descriptions = new Map<VmId, Descriptions>();
   /** Copies for stopped VMs by their ID. Undefined: the ID was ended before its copy began. */
+  /** Stopped VMs whose definition is on its way to another host. The job of each ends with its connection. */
+  readonly leaving = new Map<VmId, { readonly isOpen: boolean }>();
   readonly imageCopies = new Map<string, ImageCopy | undefined>();
   readonly clients = new Set<Client>();
   readonly lastTransfers = new Map<VmId, TransferFigures>();
@@ -405,6 +407,7 @@ export class Host {
   /** Why the host cannot take the VM, as an error message of libvirt or QEMU. */
   refusal(vm: Vm, disks = vm.disks): string | undefined {
     if (this.copies.has(vm.id)) return `operation failed: domain '${vm.name}' is already active`;
+    if (this.leaving.get(vm.id)?.isOpen === true) return "Timed out during operation: cannot acquire state change lock";
     const conflict = this.nameConflict(vm);
     if (conflict !== undefined) return conflict;
     for (const { bridge } of vm.nics)

@@ -146,12 +146,12 @@ export function createVolume(host: Host, { path, format, capacityBytes }: NewVol
   }
 }
 
-/** Copies the image of a stopped VM. The copy lacks writes made after it began. */
+/** Copies the image of a stopped VM. The copy lacks writes made after it began, which the answer tests for. */
 export function receiveImage(
   source: Host,
   target: Host,
   [path, targetPath]: readonly [string, string],
-  answer: Answer<undefined>,
+  answer: Answer<() => boolean>,
 ): void {
   const { storage, timers } = source.shared;
   const [from, to] = [storage.find(source.spec, path), storage.find(target.spec, targetPath)];
@@ -163,11 +163,8 @@ export function receiveImage(
     [...source.copies.values()].some(({ disks }) => [...disks.values()].some(({ image }) => image === from));
   const { writtenMs } = from;
   timers.after((from.heldBytes * 8_000) / pace.diskBps, () => {
-    if (isOpen() || from.writtenMs !== writtenMs) answer.refuse(`${path} changed while it was copied`);
-    else {
-      Object.assign(to, { holds: from.holds, writtenMs, heldBytes: from.heldBytes, snapshots: from.snapshots });
-      answer.done(undefined);
-    }
+    Object.assign(to, { holds: from.holds, writtenMs, heldBytes: from.heldBytes, snapshots: from.snapshots });
+    answer.done(() => !isOpen() && from.writtenMs === writtenMs);
   });
 }
 

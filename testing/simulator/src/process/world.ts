@@ -169,7 +169,7 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
       const ends = { source: end(source), target: end(target), hostAt: (uri: string) => cluster.hostAt(uri) };
       return await openTransfer(life, ends, options, signal);
     },
-    moveDefinition: async (source, target, { id, renames }, signal) => {
+    moveDefinition: async (source, target, { id, renames, beforeCommit }, signal) => {
       const [from, to] = [end(source), end(target)];
       const doing = "move the definition of the VM";
       const connection = await life.dial(from.host, source, doing, signal);
@@ -178,8 +178,11 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
       const ask = { name: "move-definition", doing, vm: id, signal, ...limits } as const;
       try {
         await connection.call<undefined>({ ...ask, name: "begin" }, (answer) => {
-          if (!refusesSnapshots(connection.host, id, answer)) answer.done(undefined);
+          if (refusesSnapshots(connection.host, id, answer)) return;
+          connection.host.leaving.set(id, connection);
+          answer.done(undefined);
         });
+        await beforeCommit?.();
         await other.call<undefined>(ask, (answer) =>
           receiveDefinition(connection.host, other.host, id, answer, renames),
         );
@@ -203,9 +206,15 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
           deadlineMs: null,
           thinkMs: pace.questionMs,
         } as const;
-        await other.call<undefined>(ask, (answer) =>
+        const isUnchanged = await other.call<() => boolean>(ask, (answer) =>
           receiveImage(connection.host, other.host, [path, targetPath], answer),
         );
+        return {
+          requireUnchanged: async (later) => {
+            await find(source).hypervisor.roomFor(path, later);
+            if (!isUnchanged()) throw new TrunklineError("host.failed", `${path} changed while it was copied`);
+          },
+        };
       } finally {
         life.close(connection);
         life.close(other);

@@ -6,7 +6,8 @@
 import { domByUuid, migrateFlags, typedParam } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, Renames, VmId } from "@trunkline/model";
+import type { HostName } from "@trunkline/model";
+import type { DefinitionMove } from "@trunkline/ports";
 import { powerOf } from "./domain-state.ts";
 import { hostError } from "./errors.ts";
 import { libvirtLimits } from "./limits.ts";
@@ -26,7 +27,7 @@ const noCookie = new Uint8Array(0);
 export async function moveDefinition(
   source: DefinitionEnd,
   target: DefinitionEnd,
-  vm: { readonly id: VmId; readonly name: string; readonly renames?: Renames | undefined },
+  vm: DefinitionMove,
   signal: AbortSignal,
 ): Promise<void> {
   const dom = domByUuid(vm.id);
@@ -52,6 +53,7 @@ export async function moveDefinition(
       if (powerOf(state) !== "shutoff")
         throw new TrunklineError("host.failed", `${vm.name} was started on ${source.host} in the meantime`);
     });
+    await vm.beforeCommit?.();
     return await on(target, `receive the definition of ${vm.name}`, async ({ connection }) => {
       const given = [...params, typedParam.string("destination_xml", renamedXml(begun.xml, vm.renames))];
       await connection.call("domainMigratePrepare3Params", { params: given, cookie: begun.cookie, flags }, options);

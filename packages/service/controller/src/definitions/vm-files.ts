@@ -3,9 +3,9 @@
  * a running VM.
  */
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, Renames, UefiVariables, VmId } from "@trunkline/model";
+import type { HostName, UefiVariables, VmId } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { FirmwareFiles, FirmwareReading, World } from "@trunkline/ports";
+import type { DefinitionMove, FirmwareFiles, FirmwareReading, World } from "@trunkline/ports";
 
 export interface VmFiles {
   readonly uefiVariables?: UefiVariables;
@@ -75,7 +75,7 @@ export async function copyUefiVariables(
 export async function moveDefinitionWithFiles(
   world: FileWorld & Pick<World, "moveDefinition">,
   [source, target]: readonly [source: HostName, target: HostName],
-  vm: { readonly id: VmId; readonly name: string; readonly renames?: Renames | undefined },
+  vm: DefinitionMove,
   signal: AbortSignal,
 ): Promise<void> {
   const files = await readVmFiles(world, source, vm.id, signal);

@@ -6,7 +6,7 @@ import { diskCopiesOf } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskCopy, HostName, MoveRequest, Prediction, VmId } from "@trunkline/model";
-import type { Hypervisor, World } from "@trunkline/ports";
+import type { CopiedImage, Hypervisor, World } from "@trunkline/ports";
 import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
 import type { PlannedCopy } from "./judge-vm.ts";
 
@@ -50,8 +50,12 @@ export async function moveStoppedVm(
   { vm, vmName: name, source, target, plan, renames }: MoveRequest,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const disk of plan?.disks ?? []) await copyImage(world, source, target, disk, signal);
-  await moveDefinitionWithFiles(world, [source, target], { id: vm, name, renames }, signal);
+  const copies: CopiedImage[] = [];
+  for (const disk of plan?.disks ?? []) copies.push(await copyImage(world, source, target, disk, signal));
+  const beforeCommit = async (): Promise<void> => {
+    for (const copy of copies) await copy.requireUnchanged(signal);
+  };
+  await moveDefinitionWithFiles(world, [source, target], { id: vm, name, renames, beforeCommit }, signal);
 }
 
 async function copyImage(
@@ -60,9 +64,9 @@ async function copyImage(
   target: HostName,
   { path, targetPath = path }: DiskCopy,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<CopiedImage> {
   if (world.copyImage === undefined) throw new TrunklineError("host.failed", `${source} cannot send ${path}`);
-  await world.copyImage(source, target, path, signal, targetPath);
+  const copied = await world.copyImage(source, target, path, signal, targetPath);
   // libvirt does not flush the copy.
   const flushed = await world.files(target)?.flush(targetPath, signal);
   if (flushed?.known === false)
@@ -70,6 +74,7 @@ async function copyImage(
       "host.failed",
       `${target} could not write the copy of ${path} to its storage: ${flushed.why}`,
     );
+  return copied;
 }
 
 /** @throws host.failed if the VM is not off. */

@@ -20,28 +20,44 @@ const sparseStream = 1;
 
 type Volume = ProcedureResult<"storageVolLookupByPath">["volume"];
 
-/** @throws host.failed if the image changed meanwhile, or needs other files; host.unreachable. */
+/**
+ * @returns the version of the old image before the copy.
+ * @throws host.failed if the image needs other files; host.unreachable.
+ */
 export async function copyImage(
   source: DefinitionEnd,
   target: DefinitionEnd,
   path: string,
   signal: AbortSignal,
   targetPath = path,
-): Promise<void> {
+): Promise<ImageVersion> {
   const before = await inspectImage(source, path, signal);
   if (before.hasBacking)
     throw new TrunklineError("host.failed", `${path} is layered on another image, so it cannot be copied alone`);
   const to = await inspectImage(target, targetPath, signal);
   await copyParts(source, before, target, to, signal);
+  return before;
+}
+
+/** @throws host.failed if the image has another version; host.unreachable. */
+export async function requireVersion(
+  source: DefinitionEnd,
+  path: string,
+  before: ImageVersion,
+  signal: AbortSignal,
+): Promise<void> {
   const after = await inspectImage(source, path, signal);
   if (after.changedAt !== before.changedAt || after.fileBytes !== before.fileBytes)
     throw new TrunklineError("host.failed", `${path} on ${source.host} changed while it was copied`);
 }
 
-interface ImageState {
-  readonly volume: Volume;
+interface ImageVersion {
   readonly fileBytes: number;
   readonly changedAt: string;
+}
+
+interface ImageState extends ImageVersion {
+  readonly volume: Volume;
   readonly hasBacking: boolean;
   readonly isRaw: boolean;
 }
