@@ -1,6 +1,7 @@
 import { oneSwitch } from "@trunkline/simulator";
 import type { ClusterSpec } from "@trunkline/simulator";
 import { describe, expect, it } from "vitest";
+import { crashRuns } from "./crash-runs.ts";
 import { diskRun } from "./disk-run.ts";
 import type { DiskRunChanges } from "./disk-run.ts";
 import type { DiskFault } from "./disk-scenario.ts";
@@ -40,11 +41,54 @@ describe("a stopped VM with two local disks", () => {
   it.each(["visited", "written"] as const)(
     "keeps its data if it is %s at any time of its move",
     async (kind) => {
-      for (let ms = 3_000; ms <= 21_000; ms += 3_000) {
+      const seen: string[] = [];
+      for (let ms = 0; ms <= 21_000; ms += 3_000) {
         const fault: DiskFault = { kind, vm: "vm1", forMs: 500, at: { ms }, lagMs: 0 };
-        expect([ms, (await diskRun(1, { ...quiet, faults: [fault] })).violations]).toEqual([ms, []]);
+        const { violations, outcomes } = await diskRun(1, { ...quiet, faults: [fault] });
+        expect([ms, violations]).toEqual([ms, []]);
+        seen.push(...Object.keys(outcomes));
       }
+      expect(seen).toEqual(expect.arrayContaining([`${kind} done`, `${kind} refused`]));
     },
     120_000,
   );
 });
+
+describe.each([
+  ["stopped", true, " of a stopped VM"],
+  ["running", false, ""],
+])("a %s VM", (_, isStopped, kind) => {
+  const cluster = { ...spec, vms: spec.vms.map((vm) => ({ ...vm, isStopped })) };
+  const back = { ...away, target: "h1", afterMs: 40_000 };
+
+  it("returns into the place of its own unchanged files, wherever the controller is killed", async () => {
+    const trip = { ...quiet, spec: cluster, migrations: [away, back], removesLeftovers: false, startsAfterMs: 90_000 };
+    const { violations, outcomes } = await diskRun(1, trip);
+    expect([violations, outcomes]).toEqual([[], { [`copy completed${kind}`]: 2 }]);
+    for (const when of ["before", "after"] as const) {
+      const killPoints = [{ kind: "call", name: "remove-volume", when, number: 1 }] as const;
+      const run = await diskRun(1, { ...trip, killPoints });
+      expect([run.hits, run.violations]).toEqual([[`${when} remove-volume`], []]);
+    }
+  }, 120_000);
+
+  it("stays if a backup fills the pool of the target during the copy", async () => {
+    const slow = { ...away, maxRateBps: 100e6 };
+    const at = { call: "create-volume", when: "after" } as const;
+    const backup: DiskFault = { kind: "filled", vm: "vm1", forMs: 30_000, at, lagMs: 1_000 };
+    const { violations, outcomes } = await diskRun(1, {
+      ...quiet,
+      spec: cluster,
+      migrations: [slow],
+      faults: [backup],
+    });
+    expect([violations, outcomes]).toEqual([[], { [`copy cancelled${kind}`]: 1 }]);
+  });
+});
+
+it("runs in which an outsider acts during copies violate no invariant", async () => {
+  const { violations, metrics } = await crashRuns(1, 12, "copy-anywhere");
+  expect(violations).toEqual([]);
+  for (const outcome of ["copy completed", "copy completed of a stopped VM", "written done"])
+    expect(Object.keys(metrics.outcomes)).toContain(outcome);
+}, 120_000);

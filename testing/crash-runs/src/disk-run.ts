@@ -50,6 +50,7 @@ class Run {
   readonly #migrations: PlannedMigration[];
   readonly #foreign = new Set<string>();
   #faultsEndMs = 0;
+  #lastRequestMs = 0;
 
   constructor(seed: number, changes: DiskRunChanges) {
     this.#run = new RunLog(seed, this.#clock);
@@ -269,6 +270,7 @@ class Run {
     process: SimulatedProcess,
     { vm, target, afterMs, ...copies }: PlannedMigration,
   ): Promise<void> {
+    this.#lastRequestMs = Math.max(this.#lastRequestMs, this.#clock.nowMs() + afterMs);
     await process.world.clock.sleep(afterMs, never());
     const options = { driver: "client", mode: "auto", handover: false, priority: 0, queue: true } as const;
     const done = service.moves.request({ vm, target: hostName(target), ...options, ...copies }, "ann");
@@ -333,6 +335,7 @@ class Run {
     const open = (await disks.unfinishedMoves()).filter((move) => !mayWait(move, doubtful));
     return (
       this.#plannedMoves.length + open.length + (await journal.unfinished()).length > 0 ||
+      this.#clock.nowMs() <= this.#lastRequestMs ||
       down.some(({ name }) => !doubtful.has(name))
     );
   }

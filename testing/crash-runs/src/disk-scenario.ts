@@ -42,7 +42,7 @@ export interface PlannedDiskMove {
   readonly cancelledAfterMs?: number;
 }
 
-export interface PlannedMigration extends Pick<MoveOptions, "copyStorage" | "storage" | "allowOffline"> {
+export interface PlannedMigration extends Pick<MoveOptions, "copyStorage" | "storage" | "allowOffline" | "maxRateBps"> {
   readonly vm: string;
   readonly target: string;
   readonly afterMs: number;

@@ -260,6 +260,7 @@ export interface DiskSize {
 
 export interface StorageRoom {
   readonly pool: string;
+  readonly capacityBytes: number;
   readonly availableBytes: number;
   readonly hasFile: boolean;
   readonly file?: { readonly capacityBytes: number; readonly allocatedBytes: number };

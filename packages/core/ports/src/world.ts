@@ -1,5 +1,6 @@
 /** All ports of a controller. They can lead to libvirt, a lab or a simulator. */
 import type { Fabric, Observation } from "@trunkline/fabric";
+import type { PartTimes } from "@trunkline/migration";
 import type { HostName, Inventory, InventoryHost, MoveId, Renames, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
 import type { DeviceSetup } from "./device-setup.ts";
@@ -53,6 +54,15 @@ export interface DefinitionMove {
   readonly beforeCommit?: (() => Promise<void>) | undefined;
 }
 
+export interface RelayedImage {
+  readonly path: string;
+  readonly targetPath: string;
+  /** Counts only the data, not the empty parts. */
+  readonly rateBps?: number | undefined;
+  /** Gets the completed share, from 0 to 1. */
+  readonly onProgress: (ratio: number) => void;
+}
+
 export interface CopiedImage {
   /** @throws host.failed if the old image has changed since the copy began; host.unreachable. */
   requireUnchanged(signal: AbortSignal): Promise<void>;
@@ -93,16 +103,12 @@ export interface World extends HostPorts, ManagedView {
    */
   moveDefinition(source: HostName, target: HostName, vm: DefinitionMove, signal: AbortSignal): Promise<void>;
   /**
-   * Copies an image that no VM uses into an empty image of another host, by default at the same path.
+   * Copies an image that no VM uses into an empty image of another host, through this process.
    * @throws host.unreachable; host.failed, also if the image has a backing image.
    */
-  copyImage?(
-    source: HostName,
-    target: HostName,
-    path: string,
-    signal: AbortSignal,
-    targetPath?: string,
-  ): Promise<CopiedImage>;
+  copyImage?(source: HostName, target: HostName, order: RelayedImage, signal: AbortSignal): Promise<CopiedImage>;
+  /** Measures the speed of `copyImage` with a part of this image. @throws as `copyImage`. */
+  timeImageCopy?(source: HostName, path: string, signal: AbortSignal): Promise<PartTimes>;
   openHandover(source: HostName, target: HostName, vm: VmDescription, move: MoveId): FrameHandover | string;
   /**
    * Removes the forwarding rules of a crashed controller. Never rejects, because an unreachable switch must not

@@ -5,7 +5,7 @@ import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
-import { copyImage, requireVersion } from "./libvirt/storage/copy-image.ts";
+import { copyImage, requireVersion, timeImageCopy } from "./libvirt/storage/copy-image.ts";
 import { moveDefinition } from "./libvirt/move-definition.ts";
 import type { DefinitionEnd } from "./libvirt/move-definition.ts";
 import { openTransfer } from "./libvirt/transfer.ts";
@@ -175,18 +175,20 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     moveDefinition: async (source, target, vm, signal) => {
       await betweenHosts(source, target, signal, async (from, to) => await moveDefinition(from, to, vm, signal));
     },
-    copyImage: async (source, target, path, signal, targetPath) => {
+    copyImage: async (source, target, order, signal) => {
       const version = await betweenHosts(
         source,
         target,
         signal,
-        async (from, to) => await copyImage(from, to, path, signal, targetPath),
+        async (from, to) => await copyImage(from, to, order, signal),
       );
       return {
         requireUnchanged: async (later) =>
-          await onHost(source, later, async (from) => await requireVersion(from, path, version, later)),
+          await onHost(source, later, async (from) => await requireVersion(from, order.path, version, later)),
       };
     },
+    timeImageCopy: async (source, path, signal) =>
+      await onHost(source, signal, async (from) => await timeImageCopy(from, path, signal)),
     openHandover: (source, target, vm, move) => openFrameHandover(find(source), find(target), vm, move),
     clearHandover: async (source, target, move) => {
       await clearFrameHandover([find(source), find(target)], move);

@@ -298,7 +298,6 @@ export class Service implements ControlPlane {
       moves: queue,
       requestDiskMove: async (...words) => await this.diskMoves.request(...words),
       diskMoveOf: (vm) => diskQueue.ofVm(vm),
-      removeLeftover: async (...words) => await this.storage.removeLeftover(...words),
       isReleasedByUpdate: (host) => this.updates.hasReleased(host),
       power: async (...words) => await this.vms.power(...words),
     });
@@ -404,13 +403,11 @@ export class Service implements ControlPlane {
     const returns = new VmReturns({
       world,
       store,
-      log,
       intents,
       cluster,
       unfinished,
       batches,
       batchRequests,
-      removeLeftover: async (...words) => await this.storage.removeLeftover(...words),
     });
     const updates = new UpdateController({
       world,

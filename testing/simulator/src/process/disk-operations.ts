@@ -178,11 +178,11 @@ export function removeVolume(host: Host, path: string): undefined {
 export function roomFor({ shared, spec }: Host, path: string): StorageRoom | undefined {
   if (poolKind(spec, path) === undefined) return undefined;
   const pool = poolNameOf(path);
-  const { availableBytes } = shared.storage.room(spec, pool);
+  const room = { pool, ...shared.storage.room(spec, pool) };
   const image = shared.storage.find(spec, path);
-  if (image === undefined) return { pool, availableBytes, hasFile: false };
+  if (image === undefined) return { ...room, hasFile: false };
   const file = { capacityBytes: image.capacityBytes, allocatedBytes: image.heldBytes };
-  return { pool, availableBytes, hasFile: true, file };
+  return { ...room, hasFile: true, file };
 }
 
 export function diskSizes(host: Host, vm: VmId, targets: readonly string[]): readonly DiskSize[] | undefined {

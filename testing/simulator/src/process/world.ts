@@ -192,7 +192,13 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
         life.close(other);
       }
     },
-    copyImage: async (source, target, path, signal, targetPath = path) => {
+    timeImageCopy: async (source, path, signal) => {
+      await find(source).hypervisor.roomFor(path, signal);
+      // Each byte passes two connections, and a simulated file has no holes.
+      const partBytes = 2 * 2 ** 20;
+      return { partBytes, dataMs: (partBytes * 8_000) / pace.diskBps / 2, emptyMs: 0 };
+    },
+    copyImage: async (source, target, { path, targetPath }, signal) => {
       const doing = `copy ${path}`;
       const [from, to] = [end(source), end(target)];
       const connection = await life.dial(from.host, source, doing, signal);

@@ -9,7 +9,7 @@ import { cpuCompatible, emulatorAgrees, machineOffered, memoryFits, openEndedCpu
 import { controllerVm } from "./controller-vm.ts";
 import { withTargetVlans } from "./network/nic-network.ts";
 import { nextStartPossible, restartLosses } from "./next-start.ts";
-import { disksCopied, disksNotShared, encryptedDisksCopied } from "./storage/disk-copy.ts";
+import { disksCopied, disksNotShared, lostInNewImages } from "./storage/disk-copy.ts";
 import { distance } from "./network/distance.ts";
 import type { MoveFacts } from "./facts.ts";
 import { clockKept, reenlightenment } from "./guest-clock.ts";
@@ -85,6 +85,7 @@ export function checkStart(facts: MoveFacts, others: readonly CheckResult[] = []
     ...checkPlace(facts),
     cpuCompatible(facts),
     ...disksCopied(facts),
+    ...lostInNewImages(facts),
     ...disksNotShared(facts),
     ...backingFilesTravel(facts),
   ];
@@ -125,7 +126,7 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   ...reenlightenment(facts),
   ...knownProblems(facts),
   ...disksCopied(facts),
-  ...encryptedDisksCopied(facts),
+  ...lostInNewImages(facts),
   ...disksNotShared(facts),
   ...migrationNetwork(facts),
   ...distance(facts),

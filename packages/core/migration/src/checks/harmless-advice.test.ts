@@ -82,7 +82,17 @@ const storage: fc.Arbitrary<Partial<MoveFacts>> = fc
     const path = "/vms/a disk";
     const disks: readonly LocalDisk[] =
       kind === "file" && device === "disk" && !isReadOnly
-        ? [{ target: "vda", path, room, size, users, existing: targetImage() }]
+        ? [
+            {
+              target: "vda",
+              path,
+              to: { pool: null, kind, path, format: "raw" },
+              room,
+              size,
+              users,
+              existing: targetImage(),
+            },
+          ]
         : [];
     return {
       vm: vm({ disks: [disk({ device, isReadOnly, backing: { kind, path } })] }),

@@ -15,6 +15,8 @@ const only = (pattern: RegExp): readonly unknown[] => [expect.stringMatching(pat
 const off = { sourceState: { kind: "present", power: "shutoff", reason: "other", job: "none" } } as const;
 const file = (path: string) => ({ kind: "file", path }) as const;
 const copied = facts(diskCopied());
+const whole = { ...off, storage: diskCopied({ offline: { method: "file" } }).storage };
+const converted = { ...off, storage: diskCopied({ offline: { method: "convert" } }).storage };
 
 it("a sleeping guest must be woken before a migration", () => {
   const sleeping = facts({ sourceState: { kind: "present", power: "paused", reason: "sleeping", job: "none" } });
@@ -24,7 +26,8 @@ it("a sleeping guest must be woken before a migration", () => {
 it("snapshots that only the image knows block a live copy, but travel with a stopped VM", () => {
   const images = new Map([["vda", known({ backingChain: [], snapshots: ["before"] })]]);
   expect(problems(checkMove({ ...copied, images }))).toEqual(only(/^block snapshots: .*: before$/));
-  expect(problems(checkVm("stopped-move", { ...copied, ...off, images }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...copied, ...whole, images }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...copied, ...converted, images }))).toEqual(only(/^block snapshots/));
 });
 
 it("a stopped linked clone is not copied", () => {
@@ -100,7 +103,8 @@ it.each<[string, Partial<DiskMoveFacts>, RegExp]>([
 it("an encrypted disk is copied only while its VM is off", () => {
   const encrypted = { ...copied, vm: vm({ disks: copied.vm.disks.map((one) => ({ ...one, isEncrypted: true })) }) };
   expect(problems(checkMove(encrypted))).toEqual(only(/^block disk-encrypted: /));
-  expect(problems(checkVm("stopped-move", { ...encrypted, ...off }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...encrypted, ...whole }))).toEqual([]);
+  expect(problems(checkVm("stopped-move", { ...encrypted, ...converted }))).toEqual(only(/^block disk-encrypted/));
 });
 
 it("a volume is copied only into a pool of the same name", () => {

@@ -1,4 +1,4 @@
-import { commandLine, countText, sizeText } from "@trunkline/model";
+import { commandLine, countText } from "@trunkline/model";
 import type {
   CheckResult,
   DiskMovePlan,
@@ -10,6 +10,8 @@ import type {
 import { worstFirst } from "../checks/checks.ts";
 import type { Known } from "../checks/known.ts";
 import type { DiskUsers } from "../checks/storage/storage-facts.ts";
+import { failoverEnds } from "../disk-plan/failover.ts";
+import { judgeRoom, roomFix, withSizeDoubt } from "../disk-plan/room.ts";
 
 export interface DiskMoveFacts {
   readonly vm: Pick<VmDescription, "name" | "job" | "needs">;
@@ -22,6 +24,10 @@ export interface DiskMoveFacts {
   /** What the new place contains. null: nothing. */
   readonly content: Known<string | null>;
   readonly room: Known<DiskRoomForecast>;
+  /** Why the copy counts with the full size of the disk. */
+  readonly sizeDoubt?: string | undefined;
+  /** Other hosts reach the old image, but not the new one. */
+  readonly leavesSharedStorage?: boolean;
   /** The snapshots of libvirt that cover the disk. */
   readonly snapshots: Known<readonly string[]>;
   /** The snapshots that leave the disk out, but name its image in their definition. */
@@ -50,6 +56,7 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     notShared(facts),
     placeIsFree(facts),
     roomOnTarget(facts),
+    ...(facts.leavesSharedStorage === true ? [failoverEnds(facts.vm.name, facts.disk.target, facts.host)] : []),
     snapshotsLost(facts),
     ...checkpointsLost(facts),
     ...notEncrypted(facts),
@@ -63,11 +70,6 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
 };
 
 type DiskMoveOutcome = Omit<CheckResult, "subject">;
-
-/** Share of a pool that stays free, because other VMs stop when their pool is full. */
-const reserve = 0.05;
-
-export const reservedBytes = (capacityBytes: number): number => capacityBytes * reserve;
 
 function jobInProgress({ vm, host, disk }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "job-in-progress";
@@ -145,25 +147,12 @@ function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Disk
   };
 }
 
-function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): DiskMoveOutcome {
+function roomOnTarget({ host, plan: { to }, room, sizeDoubt }: DiskMoveFacts): DiskMoveOutcome {
   const rule = "disk-room";
   const pool = to.pool ?? to.path;
-  const fix = `free space on ${host}: ${commandLine`virsh vol-list ${pool} --details`}`;
-  if (!room.known)
-    return { rule, severity: "block", message: `${host} does not report the free space of ${pool}: ${room.why}`, fix };
-  const { neededBytes, fullBytes, availableBytes, promisedBytes } = room.value;
-  const needs = `the disk needs ${sizeText(neededBytes)} of the ${sizeText(availableBytes)} that are free in ${pool}`;
-  if (availableBytes < neededBytes) return { rule, severity: "block", message: `${needs}, less a reserve of 5 %`, fix };
-  if (availableBytes < fullBytes)
-    return { rule, severity: "warn", message: `${needs}, but ${sizeText(fullBytes)} if the guest fills the disk`, fix };
-  if (availableBytes < fullBytes + promisedBytes)
-    return {
-      rule,
-      severity: "warn",
-      message: `${needs}, but not all disks of the pool can grow to their full size`,
-      fix,
-    };
-  return { rule, severity: "pass", message: needs };
+  if (room.known) return { rule, ...withSizeDoubt(judgeRoom(host, pool, room.value), sizeDoubt) };
+  const message = `${host} does not report the free space of ${pool}: ${room.why}`;
+  return { rule, severity: "block", message, fix: roomFix(host, pool) };
 }
 
 function snapshotsLost(facts: DiskMoveFacts): DiskMoveOutcome {

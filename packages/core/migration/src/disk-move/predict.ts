@@ -2,9 +2,10 @@
 import { isOlder } from "@trunkline/model";
 import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport, Version } from "@trunkline/model";
 
+/** Copy rate without earlier disk moves: 200 MiB/s, as for one hard disk. */
+export const usualDiskBytesPerS = 200 * 2 ** 20;
+
 const usual = {
-  /** Copy rate without earlier disk moves: 200 MiB/s, as for one hard disk. */
-  bytesPerS: 200 * 2 ** 20,
   pauseMs: 200,
   /** Time for checks, the new image and the switch. */
   restMs: 2_000,
@@ -42,7 +43,7 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
   const same = unlimited.filter((move) => move.from.pool === from.pool && move.to.pool === to.pool);
   const earlier = (same.length > 0 ? same : unlimited).flatMap(speedOf);
   const known = earlier.slice(0, usual.moves);
-  const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usual.bytesPerS;
+  const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usualDiskBytesPerS;
   const restMs = medianOf(known.map((move) => move.restMs)) ?? usual.restMs;
   const skipsHoles = offline !== undefined || (qemu !== undefined && !isOlder(qemu, firstSkipping));
   const countedBytes = skipsHoles ? bytes : capacityBytes;

@@ -96,9 +96,9 @@ describe("the names of a VM on its target", () => {
     ["lacks VLAN 20", plan(toNetwork("lan/web", "old"), { network: "old", vlans: [10, 20], inheritsVlans: true })],
     ["has no writable disk vdz", plan(toPlace("fast", "vdz"))],
     ["no active storage pool off; it has fast", plan(toPlace("off"))],
-    ["a pool of the type logical", plan(toPlace("vg"))],
+    ["cannot read the volume group of vg", plan(toPlace("vg"))],
     ["is a block device", plan(toPlace("/dev/sdb"))],
-    ["copies only files", plan(toPlace("fast"), {}, [{ kind: "block", path: "/dev/sdb" }])],
+    ["not known to be a file or block device", plan({ ...toPlace("fast"), images: [] })],
     ["would have the same path /fast/a", plan(toPlace("fast"), {}, [file("/srv/a"), file("/data/a")])],
   ])("block: %s", (message, { problems }) => {
     expect(problems).toMatch(new RegExp(`^block: .*${message}`));

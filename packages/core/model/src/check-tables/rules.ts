@@ -68,6 +68,7 @@ const rules = {
   "disk-checkpoints": other,
   "disk-copy": { ...data, block: "binding" },
   "disk-encrypted": { ...other, block: "binding" },
+  "disk-failover": other,
   "disk-place": { ...data, block: "binding" },
   "disk-reachable": { ...data, cause: "local-disk" },
   "disk-room": other,

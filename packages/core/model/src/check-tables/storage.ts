@@ -6,7 +6,7 @@ export const storageTables = {
     "disk-reachable": [
       block(
         "the target lacks the disk",
-        "shared storage; for a file also [`--copy-storage full`](../tasks/migrate.md#copy-local-disks)",
+        "shared storage; for a file or logical volume also [`--copy-storage full`](../tasks/migrate.md#copy-local-disks)",
       ),
       block(
         "the target cannot open the disk, or not in time; the message has the reason",
@@ -52,7 +52,22 @@ export const storageTables = {
       ),
     ],
     "disk-encrypted": [
-      block("`--copy-storage full` would copy an encrypted disk while its VM runs", "migrate the VM while it is off"),
+      block(
+        "`--copy-storage full` would copy an encrypted disk while its VM runs, or from or to a block device",
+        "migrate the VM while it is off, into a folder",
+      ),
+    ],
+    "disk-checkpoints": [
+      block(
+        "the VM has checkpoints, and a qcow2 image becomes a logical volume or is converted while the VM is off",
+        "a folder as the place; or accept this, and make a full backup afterwards",
+      ),
+    ],
+    "disk-failover": [
+      warn(
+        "`--storage` takes a disk from shared to local storage, so no other host can restart the VM after a failure",
+        "a pool that other hosts share",
+      ),
     ],
     "host-local-backing": [
       block(
@@ -69,12 +84,16 @@ export const storageTables = {
         "`virsh pool-define-as NAME dir --target FOLDER`, `virsh pool-start NAME`",
       ),
       block(
-        "the file system has too little room for the allocated data of all disks that go there, those of other migrations and of disk moves included; with `full` also for backing images",
+        "the [copy does not fit](../tasks/manage-storage.md#room-for-a-copy), together with the VM's other disks and the rest of other copies",
         "free some space",
       ),
       block(
-        "`full`: the target has another file with this name",
-        "`trunkline disk leftovers` if an earlier move left it; otherwise find its owner, then move it away",
+        "`full`: the target has another file or logical volume with this name, another copy is creating one, or the VM's own [leftover](../tasks/manage-storage.md#delete-old-images) must be kept",
+        "find its owner, then move it away; or choose another place with `--storage`",
+      ),
+      block(
+        "the VM is off, and the disk can neither [go from host to host nor pass through Trunkline](../tasks/migrate.md#disks-of-stopped-vms)",
+        "the message has both reasons",
       ),
       block("the VM is off, and the disk has a backing image", "start the VM, then migrate it"),
       block(
@@ -123,7 +142,7 @@ export const storageTables = {
     ],
     "disk-place": [
       block(
-        "`migrate --storage` names a disk that is no writable file, or a place that is no active pool of files on the target; or two disks would get the same path",
+        "`migrate --storage` names a disk that is no writable file or block device, or a place that is no active folder or LVM pool on the target; or two disks would get the same path",
       ),
       block(
         "the new place contains a file, a partition table, a file system or another VM's disk; the disk is already there; or the VM's next start would use another image than the running VM",
@@ -137,12 +156,13 @@ export const storageTables = {
     ],
     "disk-room": [
       block(
-        "the free room, less a reserve of 5 % and the rest of other copies to this file system, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a running VM's qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
+        "the [copy does not fit](../tasks/manage-storage.md#room-for-a-copy), together with the rest of other copies",
       ),
       warn(
         "the room does not suffice if the guest fills the disk, or if all disks of a folder or LVM pool grow to their full size",
       ),
     ],
+    "disk-failover": [warn("the disk goes from shared to local storage, which ends failover for its VM")],
     "disk-snapshots": [
       block("the disk has snapshots that libvirt lists. They name the old image"),
       block(

@@ -3,11 +3,11 @@ import { z } from "zod";
 import type { ImageObservation } from "../vms/disk-identity.ts";
 import type { HostName, VmId } from "../ids.ts";
 import { checkSchema } from "./check.ts";
+import { diskPlaceSchema, offlineCopySchema } from "./disk-place.ts";
 import { askedSchema } from "./move.ts";
 import { failureSchema } from "./move-report.ts";
 import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
-import { networkBackingSchema } from "./vm-details.ts";
 import type { NetworkBacking } from "./vm-details.ts";
 
 const format = z.enum(["qcow2", "raw"]);
@@ -31,36 +31,16 @@ export const diskMoveOptionsSchema = z.object({
 });
 export interface DiskMoveOptions extends RecordOf<typeof diskMoveOptionsSchema> {}
 
-const place = z.object({
-  pool: z.string().nullable().describe("Storage pool of the host. null: no pool contains the path."),
-  kind: z.enum(["file", "block", "network"]),
-  path: z.string().describe("For the kind `network`: `rbd:POOL/IMAGE`."),
-  format: z.string(),
-  ceph: networkBackingSchema.optional().describe("Only for the kind `network`: the RBD image and its monitors."),
-});
-export interface DiskPlace extends RecordOf<typeof place> {}
-
 const plan = z.object({
-  from: place,
-  to: place,
+  from: diskPlaceSchema,
+  to: diskPlaceSchema,
   capacityBytes: z.number().describe("Size of the disk in the guest."),
   allocatedBytes: z.number().describe("Part of the disk that is allocated in the old image."),
   synchronousWrites: z
     .boolean()
     .optional()
     .describe("During the copy, a write of the guest completes only when both images have the data."),
-  offline: z
-    .object({
-      method: z
-        .enum(["file", "convert"])
-        .describe(
-          "`file`: the new file equals the old one, with its snapshots, checkpoints and encryption. `convert`: it gets only the data that the guest sees.",
-        ),
-      slice: z
-        .object({ offsetBytes: z.number(), bytes: z.number() })
-        .optional()
-        .describe("Part of the old file or device that contains the image. Absent: all of it."),
-    })
+  offline: offlineCopySchema
     .optional()
     .describe("Only if the VM is off. The VM cannot start until the disk move has ended."),
 });
@@ -135,8 +115,8 @@ export const diskMoveReportSchema = record("DiskMoveReport", {
   vm: z.string(),
   host: hostNameText,
   disk: z.string(),
-  from: place,
-  to: place,
+  from: diskPlaceSchema,
+  to: diskPlaceSchema,
   uses: z.string().nullable().describe("Path of the image that the VM uses. null: unknown."),
   checks: z.array(checkSchema),
   predicted: diskMovePredictionSchema.nullable(),
@@ -173,6 +153,8 @@ export interface DiskLeftover {
   readonly leftAt: string;
   /** Identity of the file when the move ended. Absent: the host did not report it, so the file is never removed. */
   readonly image?: ImageObservation;
+  /** Why the file may be more than an old image of the VM. Such a file is never removed. */
+  readonly doubt?: string;
   /** Format of the image. Absent in records of earlier releases. */
   readonly format?: string;
   /** Only for an RBD image. */

@@ -9,6 +9,7 @@ export * from "./bulk-task.ts";
 export * from "./check.ts";
 export * from "./cpu-baseline.ts";
 export * from "./disk-move.ts";
+export * from "./disk-place.ts";
 export * from "./evacuation.ts";
 export * from "./failover.ts";
 export * from "./host.ts";

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { diskPlaceSchema, offlineCopySchema } from "./disk-place.ts";
 import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
 import { transportSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, vmIdText } from "./record.ts";
@@ -108,6 +109,13 @@ const diskCopy = z.object({
     .boolean()
     .optional()
     .describe("The target had no such file before, so the migration created the file. Absent: unknown."),
+  to: diskPlaceSchema.optional().describe("The new image. Absent: a file with the same format."),
+  offline: offlineCopySchema.optional().describe("Only if the VM is off."),
+  sourceFile: z
+    .object({ inode: z.string(), bytes: z.number(), modifiedS: z.number().optional() })
+    .optional()
+    .describe("The file of a stopped VM before the copy. Absent: unknown, or no file."),
+  replaces: z.string().optional().describe("ID of the VM's own leftover at the new place, which is deleted first."),
 });
 export interface DiskCopy extends RecordOf<typeof diskCopy> {}
 
@@ -158,6 +166,12 @@ const transferPlan = z.object({
     .describe("Address of the target for the copy, if the target has several migration interfaces."),
   tls: streamSecurity.optional().describe("Default: `off`."),
   disks: z.array(diskCopy).optional(),
+  diskRoute: z
+    .enum(["direct", "controller", "controller-unlocked"])
+    .optional()
+    .describe(
+      "Only for a stopped VM. `direct`: its disks go from host to host. `controller`: they pass through Trunkline. `controller-unlocked`: the same, and the source cannot lock them.",
+    ),
   synchronousWrites: z
     .boolean()
     .optional()

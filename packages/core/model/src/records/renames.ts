@@ -34,7 +34,20 @@ export interface NicSource extends RecordOf<typeof nicSource> {}
 export const renamesSchema = z.object({
   networks: z.array(z.object({ from: z.string(), to: nicSource })),
   images: z.array(
-    z.object({ from: diskBackingSchema, to: diskBackingSchema, path: z.string().describe("Path on the target.") }),
+    z.object({
+      from: diskBackingSchema,
+      to: diskBackingSchema,
+      path: z.string().describe("Path on the target."),
+      copy: z
+        .object({
+          format: z.string(),
+          sliceBytes: z.number().optional().describe("Size of the disk, if its new device is larger."),
+        })
+        .optional()
+        .describe(
+          "The new image has all data that the guest sees, and no backing file. Absent: it is like the old one.",
+        ),
+    }),
   ),
 });
 /** The changes of a VM's definitions and snapshots on the way to one host. */

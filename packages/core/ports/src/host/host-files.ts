@@ -1,9 +1,9 @@
 /** Identifies and tests the disk images of one host. Only the methods for markers, copies and RBD images change one. */
-import type { ImageLayout, Known } from "@trunkline/migration";
+import type { ImageLayout, Known, MappedData } from "@trunkline/migration";
 import type { ImageContents, ImageObservation } from "@trunkline/model";
 import type { DiskSize } from "../hypervisor.ts";
 import type { CephImages } from "./ceph-images.ts";
-import type { ImageCopies } from "./image-copies.ts";
+import type { ImageCopies, ImageCopySource } from "./image-copies.ts";
 import type { QemuUserFiles } from "./qemu-user-files.ts";
 
 export interface MarkerReading {
@@ -75,8 +75,8 @@ export interface HostFiles extends CephImages, ImageCopies {
   storageAnswers(location: string, signal: AbortSignal, how?: "without error"): Promise<Known<boolean>>;
   /** True if QEMU on any host has the file open, also as a backing image. */
   isLocked(path: string, signal: AbortSignal): Promise<Known<boolean>>;
-  /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */
-  mappedShare(path: string, signal: AbortSignal): Promise<Known<number>>;
+  /** Reads the tables of an image and of its backing files, also while a VM uses it. Gives up after a minute. */
+  mappedData(source: ImageCopySource, signal: AbortSignal): Promise<Known<MappedData>>;
   /** Writes the cached data of a file to its storage. */
   flush(path: string, signal: AbortSignal): Promise<Known<true>>;
   /** Writes libvirt's folder of VM definitions to disk. Gives up soon, because a paused guest waits for it. */

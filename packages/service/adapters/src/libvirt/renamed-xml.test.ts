@@ -14,6 +14,13 @@ const renames: Renames = {
     { from: file("/a/disk"), to: file("/b/disk"), path: "/b/disk" },
     { from: file("/a/memory"), to: file("/b/memory"), path: "/b/memory" },
     { from: { kind: "volume", pool: "a", volume: "v" }, to: file("/b/v"), path: "/b/v" },
+    { from: file("/c/disk"), to: file("/c/disk"), path: "/c/disk", copy: { format: "qcow2" } },
+    {
+      from: file("/d/disk"),
+      to: { kind: "block", path: "/dev/vg/d" },
+      path: "/dev/vg/d",
+      copy: { format: "raw", sliceBytes: 512 },
+    },
   ],
 };
 const domain = (devices: string): string => `<domain><devices>${devices}</devices></domain>`;
@@ -36,12 +43,17 @@ test.each([
   ],
   ["keeps a backing file", disk("/a", base), disk("/b", base)],
   [
-    "drops the backing file of a merged copy",
-    disk("/a", `${base}<target dev='vda'/>`),
-    disk("/b", "<target dev='vda'/>"),
+    "drops the backing file of a merged copy, also at the same path",
+    disk("/c", `<driver type='qcow2'/>${base}`),
+    disk("/c", "<driver type='qcow2'/>"),
+  ],
+  [
+    "gives a logical volume its format and the size of the disk",
+    disk("/d", "<driver type='qcow2'><metadata_cache/></driver>"),
+    `<disk type='block'><source dev='/dev/vg/d'><slices><slice type='storage' offset='0' size='512'/></slices></source><driver type='raw'/></disk>`,
   ],
 ])("%s", (_, before, after) => {
-  expect(parseXml(renamedXml(domain(before), renames, ["vda"]))).toEqual(parseXml(domain(after)));
+  expect(parseXml(renamedXml(domain(before), renames))).toEqual(parseXml(domain(after)));
 });
 
 test("renames all parts of a snapshot, but not the user's metadata", () => {

@@ -18,8 +18,7 @@ import type { DiskBacking, NamedParts, NicSource, Renames } from "@trunkline/mod
 const containers = new Set(["domainsnapshot", "domain", "inactiveDomain", "devices", "disks", "revertDisks"]);
 const layers = new Set(["disk", "backingStore"]);
 
-/** @param merged targets of the disks whose new image contains the data of their backing files. */
-export function renamedXml(xml: string, renames: Renames | undefined, merged: readonly string[] = []): string {
+export function renamedXml(xml: string, renames: Renames | undefined): string {
   if (renames === undefined) return xml;
   const rename = (node: XmlElement): XmlElement => {
     if (node.name === "interface") return withNetwork(node, renames);
@@ -28,10 +27,8 @@ export function renamedXml(xml: string, renames: Renames | undefined, merged: re
     const found = image && renameOfImage(image, renames);
     if (!layers.has(node.name)) return found === undefined ? node : withAttribute(node, "file", found.path);
     if (found === undefined) return mapElements(node, rename);
-    const isMerged = merged.includes(attribute(find(node, "target"), "dev") ?? "");
-    return mapElements(withImage(node, found.to), (child) =>
-      isMerged && child.name === "backingStore" ? undefined : rename(child),
-    );
+    const layer = withImage(node, found.to);
+    return found.copy === undefined || node.name !== "disk" ? mapElements(layer, rename) : asCopy(layer, found.copy);
   };
   return buildXml(rename(parseXml(xml)));
 }
@@ -85,6 +82,22 @@ function withImage(layer: XmlElement, image: DiskBacking): XmlElement {
   });
   return set(withAttribute(layer, "type", image.kind), source);
 }
+
+/** Describes a new image that has all data of the disk. */
+function asCopy(disk: XmlElement, { format, sliceBytes }: NonNullable<Renames["images"][number]["copy"]>): XmlElement {
+  const without = (node: XmlElement, name: string): XmlElement =>
+    mapElements(node, (child) => (child.name === name ? undefined : child));
+  const whole = without(find(disk, "source") ?? element("source"), "slices");
+  const driver = find(disk, "driver") ?? element("driver", { name: "qemu" });
+  const source = sliceBytes === undefined ? whole : set(whole, sliceOfSize(sliceBytes));
+  // Only qcow2 has a metadata cache.
+  const formatted = withAttribute(format === "qcow2" ? driver : without(driver, "metadata_cache"), "type", format);
+  return set(set(without(disk, "backingStore"), source), formatted);
+}
+
+/** Limits a disk to the beginning of a larger device. */
+export const sliceOfSize = (bytes: number): XmlElement =>
+  element("slices", {}, [element("slice", { type: "storage", offset: 0, size: bytes })]);
 
 const withAttributes = (node: XmlElement, values: Readonly<Record<string, string | undefined>>): XmlElement =>
   Object.entries(values).reduce((changed, [name, value]) => withAttribute(changed, name, value), node);

@@ -124,14 +124,14 @@ class LibvirtTransfer implements Transfer {
     const { cookie, xml } = await connection.call("domainMigrateBegin3Params", args, withTimeout(signal));
     this.#cookie = cookie;
     this.#reached = "begun";
-    this.#xml = this.#renamed(xml);
+    this.#xml = renamedXml(xml, this.#options.renames);
     if (this.#options.recoversPostCopy === true) return;
     // Begin holds a job, so nobody can change the stored definition after this reading.
     this.#storedDefinition = await this.#renamedDefinition("persistent_xml", signal);
     this.#isPaused = await this.#isSourcePaused(signal);
   }
 
-  /** Returns the parameter that replaces the running or the stored definition on the target, if it needs other names. */
+  /** Returns the parameter that replaces the running or the stored definition on the target, if it changes. */
   async #renamedDefinition(
     name: "destination_xml" | "persistent_xml",
     signal: AbortSignal,
@@ -141,12 +141,7 @@ class LibvirtTransfer implements Transfer {
     if (renames === undefined || (isStored && !isPersistent)) return [];
     const args = { dom: this.#dom, flags: xmlFlags.secure | (isStored ? xmlFlags.inactive : xmlFlags.migratable) };
     const { xml } = await this.#source.connection.call("domainGetXmlDesc", args, withTimeout(signal));
-    return [typedParam.string(name, this.#renamed(xml))];
-  }
-
-  #renamed(xml: string): string {
-    const { renames, disks } = this.#options;
-    return renamedXml(xml, renames, disks?.copy === "full" ? disks.targets : []);
+    return [typedParam.string(name, renamedXml(xml, renames))];
   }
 
   async #isSourcePaused(signal: AbortSignal): Promise<boolean> {

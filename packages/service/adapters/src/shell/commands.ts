@@ -1,7 +1,7 @@
 /** Builds commands that work with GNU tools and with BusyBox, and interprets their results. */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { hintOf, messageOf } from "@trunkline/model";
+import { TrunklineError, hintOf, messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostShell, ShellResult } from "./host-shell.ts";
 
@@ -93,4 +93,13 @@ export async function runsCommands(shell: HostShell, timeoutMs: number, signal: 
   } catch {
     return false;
   }
+}
+
+/** Awaits a command that changes the host. @param doing completes "could not …". @throws host.failed, host.unreachable. */
+export async function requireSuccess(doing: string, running: Promise<ShellResult>, hint?: string): Promise<void> {
+  const answer = await running.catch((cause: unknown) => {
+    throw new TrunklineError("host.unreachable", `could not ${doing}: ${messageOf(cause)}`, { cause });
+  });
+  if (answer.status !== 0)
+    throw new TrunklineError("host.failed", `could not ${doing}: ${errorOutputOf(answer)}`, { hint });
 }

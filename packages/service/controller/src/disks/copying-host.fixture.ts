@@ -48,8 +48,8 @@ export class DiskScript {
   #flushes = { count: 1_000, totalMs: 5_000 };
   /** Errors by call. */
   readonly failing = new Map<string, string>();
-  /** Share of the disk that the old image maps, with or without data. */
-  mappedShare = 0.25;
+  /** Share of the disk that the old image maps, with or without data. Undefined: the answer is late. */
+  mappedShare: number | undefined = 0.25;
   /** libvirt reports that the VM is off, but its QEMU process runs. */
   isLost = false;
   listsProcesses = true;
@@ -101,7 +101,10 @@ export class DiskScript {
         ...inner,
         asQemuUser,
         isLocked: async () => known(this.isLocked),
-        mappedShare: async () => known(this.mappedShare),
+        mappedData: async () =>
+          this.mappedShare === undefined
+            ? unknown("no answer within 60000 ms")
+            : known({ bytes: this.mappedShare * 4 * gib, ownBytes: 0, holeBytes: 0 }),
       }
     );
   }
@@ -120,6 +123,7 @@ export class DiskScript {
       ],
       roomFor: async (path) => ({
         pool: path.split("/")[2] ?? "",
+        capacityBytes: 100 * gib,
         availableBytes: this.availableBytes,
         hasFile: this.files.has(path),
         file: { capacityBytes: 4 * gib, allocatedBytes: 0 },

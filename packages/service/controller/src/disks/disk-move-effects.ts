@@ -1,7 +1,7 @@
 import { unknown, whyNeeded } from "@trunkline/migration";
 import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
+import type { DiskMoveRequest, DiskPlace, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import type {
   DiskCopyOrder,
@@ -17,7 +17,7 @@ import { readFileNeeds } from "../facts/disks/disk-users.ts";
 import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
-import { createImage, isUnlistedFile, removeImage } from "./image-files.ts";
+import { createImage, isUnlistedFile, isZeroed, removeImage } from "./image-files.ts";
 import { noteLeftover } from "./note-leftover.ts";
 import { progressOf, withOfflineCopy } from "./offline-copy.ts";
 
@@ -75,8 +75,10 @@ export class DiskEffects {
       case "start-copy":
         return await this.#try("copy-started", async () => {
           const { from, to, capacityBytes, offline } = plan;
-          if (offline !== undefined)
-            return await this.#files().startImageCopy({ id: request.id, from, to, ...offline, ...pace }, signal);
+          if (offline !== undefined) {
+            const order = { id: request.id, from, to, isZeroed: await isZeroed(world, request.host, to, signal) };
+            return await this.#files().startImageCopy({ role: "copy", ...order, ...offline, ...pace }, signal);
+          }
           const { synchronousWrites } = effect;
           await this.#host.startDiskCopy({ vm, target: disk, to, capacityBytes, ...pace, synchronousWrites }, signal);
         });
@@ -173,9 +175,10 @@ export class DiskEffects {
     const { host, vm, disk, plan } = request;
     if (!this.#isFlushed) await world.clock.sleep(limits.unflushedMs, leaving);
     await disksChange(host, vm, `the VM uses another image of its disk ${disk}`);
-    await this.#unlock();
     // After an error, the VM stays protected from a start elsewhere until the next regular read.
     await Promise.all([tryRead(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
+    // The locks have kept the old image as it was copied until it is recorded.
+    await this.#unlock();
     return { kind: "proved", sight: await this.#observe(), note: null };
   }
 
@@ -214,11 +217,12 @@ export class DiskEffects {
   }
 
   /** @throws leftover.needed, host.failed, host.unreachable. */
-  async #remove({ path, ceph }: DiskImageRef): Promise<void> {
+  async #remove(place: DiskPlace): Promise<void> {
+    const { path, ceph } = place;
     const { world, request, signal } = this.#options;
     const reasons = whyNeeded(await readFileNeeds(world, { host: request.host, path, ceph }, signal));
     if (reasons.length > 0) throw new TrunklineError("leftover.needed", reasons.join("; "));
-    if (ceph === undefined) await removeImage(world, request.host, path, this.#deadline());
+    if (ceph === undefined) await removeImage(world, request.host, place, this.#deadline());
     else await this.#files().removeCephImage(ceph, signal);
   }
 

@@ -27,11 +27,12 @@ async function factsOf(to: object, { isLocked = false, arriving = [] as readonly
       describeVm: async () => ({ disks: [{ target: "vda", format: "raw", backing: from }], snapshotCount: 0 }),
       storedDefinition: async () => undefined,
       imageUsers: async () => [],
-      roomFor: async () => ({ availableBytes: 500, hasFile: false }),
+      roomFor: async () => ({ capacityBytes: 0, availableBytes: 500, hasFile: false }),
     }),
   } as unknown as World;
   const target = {
     plan: { from, to },
+    isGivenDevice: "kind" in to && to.kind === "block",
     pools: [{ name: "fast", capacityBytes: 0, volumes: [] }],
   } as unknown as DiskMoveTarget;
   return await gatherDiskFacts(

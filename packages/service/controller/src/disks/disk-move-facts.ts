@@ -1,31 +1,33 @@
-import { known, reservedBytes, unknown, whyNeeded } from "@trunkline/migration";
+import { known, neededBytesOf, unknown, whyNeeded } from "@trunkline/migration";
 import type { ArrivingDisk, DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskMovePlan, DiskRoomForecast, HostName, VmObservation, VmSnapshot } from "@trunkline/model";
+import type { DiskRoomForecast, HostName, VmObservation, VmSnapshot } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { StoragePoolReading, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { otherUsersOf, readFileNeeds } from "../facts/disks/disk-users.ts";
-import { roomOn } from "../facts/disks/local-disks.ts";
+import { roomAt } from "../facts/disks/place-room.ts";
+import { leavesSharedStorage } from "../facts/disks/shared-storage.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { isUnlistedFile } from "./image-files.ts";
-import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
 
 export async function gatherDiskFacts(
   world: World,
   vm: VmObservation,
   disk: string,
-  { plan, pools, storedPath, obstacle }: DiskMoveTarget,
+  planned: DiskMoveTarget,
   {
     alsoDefinedOn,
     arriving,
   }: { readonly alsoDefinedOn: readonly HostName[]; readonly arriving: readonly ArrivingDisk[] },
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
-  const hypervisor = world.hypervisor(vm.host);
-  const [parts, users, content, checkpoints, room, cephUse] = await Promise.all([
+  const { plan, storedPath, obstacle, sizeDoubt } = planned;
+  const { host } = vm;
+  const hypervisor = world.hypervisor(host);
+  const [parts, users, content, checkpoints, room, cephUse, leavesShared] = await Promise.all([
     readVmParts(
       world,
       {
@@ -35,10 +37,11 @@ export async function gatherDiskFacts(
       signal,
     ),
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
-    contentOf(world, vm, plan, pools, signal),
+    contentOf(world, vm, planned, signal),
     tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
-    tryRead(roomIn(world, vm, plan, pools, arriving, signal)),
+    tryRead(roomIn(world, vm, planned, arriving, signal)),
     plan.from.ceph && (world.files(vm.host)?.cephImageUse(plan.from.ceph, signal) ?? unknown(noShell)),
+    leavesSharedStorage(world, { ...plan.from, host }, { ...plan.to, host }, signal),
   ]);
   const own = parts?.current.disks.find(({ target }) => target === disk);
   if (parts === undefined || own === undefined)
@@ -52,6 +55,8 @@ export async function gatherDiskFacts(
     users,
     content,
     room,
+    sizeDoubt,
+    leavesSharedStorage: leavesShared,
     ...snapshotsOf(parts, disk),
     ...(cephUse && {
       image: cephUse.known ? known({ backingChain: [], snapshots: cephUse.value.snapshots }) : cephUse,
@@ -83,46 +88,31 @@ function snapshotsOf(
 async function roomIn(
   world: World,
   { host }: VmObservation,
-  { from, to, capacityBytes, allocatedBytes }: DiskMovePlan,
-  pools: readonly StoragePoolReading[],
+  { plan, pools, isGivenDevice }: DiskMoveTarget,
   arriving: readonly ArrivingDisk[],
   signal: AbortSignal,
 ): Promise<DiskRoomForecast> {
-  const pool = pools.find(({ name }) => name === to.pool);
-  if (pool?.ceph !== undefined) {
-    const spaces = (await world.files(host)?.cephPoolSpaces(pool.ceph, signal)) ?? unknown(noShell);
-    if (!spaces.known) throw new TrunklineError("host.failed", spaces.why);
-    const space = spaces.value.get(pool.ceph.name);
-    if (space === undefined) throw new TrunklineError("host.failed", `Ceph has no pool ${pool.ceph.name}`);
-    const { usedBytes, freeBytes } = space;
-    const availableBytes = Math.max(0, Math.round(freeBytes - reservedBytes(usedBytes + freeBytes)));
-    return { neededBytes: allocatedBytes, fullBytes: capacityBytes, availableBytes, promisedBytes: 0 };
+  const { from, to, capacityBytes } = plan;
+  const size = { neededBytes: neededBytesOf(plan, plan), fullBytes: capacityBytes };
+  if (isGivenDevice) {
+    const bytes = (await world.storage(host)?.deviceBytes(to.path, signal)) ?? unknown(noShell);
+    if (!bytes.known) throw new TrunklineError("host.failed", bytes.why);
+    return { ...size, availableBytes: bytes.value, promisedBytes: 0 };
   }
-  const isGiven = isExistingDevice(to, pools);
-  if (pool === undefined || isGiven) {
-    const size = (await world.storage(host)?.deviceBytes(to.path, signal)) ?? unknown(noShell);
-    if (!size.known) throw new TrunklineError("host.failed", size.why);
-    return { neededBytes: capacityBytes, fullBytes: capacityBytes, availableBytes: size.value, promisedBytes: 0 };
-  }
-  // Refreshes the pool, because other programs use it as well.
-  const current = to.kind === "file" ? await roomOn(world, host, to.path, signal) : undefined;
-  const freeBytes = arriving
-    .filter(({ fileSystem }) => fileSystem === current?.fileSystem)
-    .reduce((free, { bytes }) => free - bytes, current?.availableBytes ?? pool.availableBytes);
-  const others = pool.volumes.filter(({ path }) => path !== from.path);
-  return {
-    neededBytes: to.kind === "block" ? capacityBytes : allocatedBytes,
-    fullBytes: capacityBytes,
-    availableBytes: Math.max(0, Math.round(freeBytes - reservedBytes(pool.capacityBytes))),
-    promisedBytes: others.reduce((sum, one) => sum + Math.max(0, one.capacityBytes - one.allocatedBytes), 0),
-  };
+  const room = await roomAt(world, host, to, signal);
+  if (room === undefined) throw new TrunklineError("host.failed", "its storage pool is not active");
+  const availableBytes = arriving
+    .filter(({ fileSystem }) => fileSystem === room.fileSystem)
+    .reduce((free, { bytes }) => Math.max(0, free - bytes), room.availableBytes);
+  const others = pools.find(({ name }) => name === to.pool)?.volumes.filter(({ path }) => path !== from.path) ?? [];
+  const promisedBytes = others.reduce((sum, one) => sum + Math.max(0, one.capacityBytes - one.allocatedBytes), 0);
+  return { ...size, availableBytes, promisedBytes };
 }
 
 async function contentOf(
   world: World,
   { host }: VmObservation,
-  { to }: DiskMovePlan,
-  pools: readonly StoragePoolReading[],
+  { plan: { to }, isGivenDevice }: DiskMoveTarget,
   signal: AbortSignal,
 ): Promise<Known<string | null>> {
   if (to.kind === "file") {
@@ -132,7 +122,7 @@ async function contentOf(
     const exists = room.value.hasFile ? known(true) : await isUnlistedFile(world, host, to.path, signal);
     return exists.known ? known(exists.value ? "another file" : null) : exists;
   }
-  if (!isExistingDevice(to, pools)) return known(null);
+  if (!isGivenDevice) return known(null);
   const needs = await readFileNeeds(world, { host, path: to.path }, signal);
   const [user] = needs.vms;
   if (user !== undefined) return known(`a disk of ${user.name} on ${user.host}`);

@@ -15,10 +15,10 @@ import type {
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/disks/identify-files.ts";
-import { arrivingOn } from "../facts/disks/local-disks.ts";
+import { arrivingOn } from "../facts/disks/arriving-disks.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
-import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
+import { planDiskMove } from "./disk-move-plan.ts";
 
 const limits = {
   history: 50,
@@ -51,7 +51,7 @@ export async function judgeDiskMove(
   signal: AbortSignal,
 ): Promise<JudgedDiskMove> {
   const target = await planDiskMove(world, { ...requested, vm }, signal);
-  const { plan, pools } = target;
+  const { plan, isGivenDevice } = target;
   const alsoDefinedOn = snapshot.vms.flatMap(({ id, host }) => (id === vm.id && host !== vm.host ? [host] : []));
   const [migrations, diskMoves] = await Promise.all([store.journal.unfinished(), store.disks.unfinishedMoves()]);
   // Queued copies are checked at their turn, and then count this one.
@@ -59,7 +59,7 @@ export async function judgeDiskMove(
     migrations: migrations.flatMap(({ request }) => (request.plan === undefined ? [] : request)),
     diskMoves: diskMoves.filter(({ state }) => state.phase !== "queued"),
   };
-  const arriving = await arrivingOn(world, { host: vm.host, except: vm.id, ...begun }, signal);
+  const arriving = await arrivingOn(world, { host: vm.host, except: vm.id, records: store.disks, ...begun }, signal);
   const [facts, moves, route] = await Promise.all([
     gatherDiskFacts(world, vm, requested.disk, target, { alsoDefinedOn, arriving }, signal),
     store.disks.pageMoves({ host: vm.host, isOver: true, limit: limits.history }),
@@ -76,7 +76,7 @@ export async function judgeDiskMove(
     predicted,
     room: facts.room.known ? facts.room.value : null,
     links: storageLinks({ ...route, bps: Math.round((8_000 * predicted.bytes) / Math.max(1, predicted.totalMs)) }),
-    makesVolume: !isExistingDevice(plan.to, pools),
+    makesVolume: !isGivenDevice,
   };
 }
 

@@ -39,7 +39,7 @@ export class DiskMoveRun {
     };
     const isSwitchOrdered = (): boolean => "attempt" in this.move.state && this.move.state.attempt > 0;
     this.#effects = new DiskEffects({ ...options, request: move.request, copies, isSwitchOrdered });
-    this.#room = new DiskRoomWatch(options.world, move.request);
+    this.#room = new DiskRoomWatch(options.world, move.request.host, [move.request.plan.to]);
     this.#writes = new DiskWriteWatch(options.world, move.request);
   }
 

@@ -272,10 +272,13 @@ describe("a disk move", () => {
     });
   });
 
-  it("needs the full size if the old image has preallocated metadata", async () => {
+  it.each([
+    ["has preallocated metadata", 1],
+    ["is not measured in time", undefined],
+  ])("needs the full size if the old image %s", async (_, mappedShare) => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      controllers.disk.mappedShare = 1;
+      controllers.disk.mappedShare = mappedShare;
       const { room, predicted } = await service.diskMoves.preview(requested, never);
       expect([room?.neededBytes, predicted?.bytes]).toEqual([4 * 2 ** 30, 4 * 2 ** 30]);
       await service.stop(AbortSignal.abort());
@@ -340,7 +343,7 @@ describe("a disk move", () => {
       controllers.disk.availableBytes = 2 ** 30;
       const { report } = await controllers.endOf(service, request.id);
       expect(report).toMatchObject({ outcome: "failed", uses: old });
-      expect(report?.failure?.message).toContain("the storage pool fast has only 1.0 GiB left");
+      expect(report?.failure?.message).toContain("the storage pool fast on h1 has only 1.0 GiB left");
       expect([...controllers.disk.files]).toEqual([old]);
       await service.stop(AbortSignal.abort());
     });

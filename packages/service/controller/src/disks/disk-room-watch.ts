@@ -1,9 +1,8 @@
-import { dirname } from "node:path";
-import { reservedBytes } from "@trunkline/migration";
-import type { DiskMoveRequest, MoveFailure, NetworkBacking } from "@trunkline/model";
+import { sizeText } from "@trunkline/model";
+import type { DiskPlace, HostName, MoveFailure } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { usableRoomFor } from "../facts/disks/usable-room.ts";
+import { roomAt } from "../facts/disks/place-room.ts";
 
 const limits = {
   pollMs: 5_000,
@@ -13,51 +12,47 @@ const limits = {
   reserveRatio: 0.5,
 } as const;
 
-/** Ends a copy before its storage pool is full, because the other VMs of the pool would stop. */
+/** Ends a disk move or migration before a storage pool is full, because the other VMs of the pool would stop. */
 export class DiskRoomWatch {
   readonly #world: World;
-  readonly #request: Pick<DiskMoveRequest, "host" | "plan">;
+  readonly #host: HostName;
+  readonly #places: readonly DiskPlace[];
+  readonly #pollMs: number;
   #polledMs = -Infinity;
-  #reservedBytes: number | undefined;
 
-  constructor(world: World, request: Pick<DiskMoveRequest, "host" | "plan">) {
+  constructor(world: World, host: HostName, places: readonly DiskPlace[]) {
     this.#world = world;
-    this.#request = request;
+    this.#host = host;
+    // A device or thick volume has all its room from the start.
+    this.#places = places.filter(({ kind, thinPool }) => kind !== "block" || thinPool !== undefined);
+    this.#pollMs = places.some(({ ceph }) => ceph !== undefined) ? limits.cephPollMs : limits.pollMs;
   }
 
   /** Queries the host every few seconds. Returns undefined if it does not answer. */
   async observe(signal: AbortSignal): Promise<MoveFailure | undefined> {
-    const { host, plan } = this.#request;
     const nowMs = this.#world.clock.nowMs();
-    const { kind, ceph } = plan.to;
-    const pollMs = ceph === undefined ? limits.pollMs : limits.cephPollMs;
-    if (kind === "block" || nowMs - this.#polledMs < pollMs) return undefined;
+    if (nowMs - this.#polledMs < this.#pollMs) return undefined;
     this.#polledMs = nowMs;
-    if (ceph !== undefined) return await this.#observeCeph(ceph, signal);
-    const hypervisor = this.#world.hypervisor(host);
-    if (this.#reservedBytes === undefined) {
-      const pools = await tryRead((async () => await hypervisor.storagePools?.(signal, "none"))());
-      const pool = pools.known ? pools.value?.find(({ name }) => name === plan.to.pool) : undefined;
-      if (pool === undefined) return undefined;
-      this.#reservedBytes = reservedBytes(pool.capacityBytes) * limits.reserveRatio;
+    for (const place of this.#places) {
+      const read = await tryRead(roomAt(this.#world, this.#host, place, signal));
+      const room = read.known ? read.value : undefined;
+      if (room === undefined || room.freeBytes >= room.reservedBytes * limits.reserveRatio) continue;
+      return {
+        code: "move.failed",
+        message: `the storage pool ${room.pool} on ${this.#host} has only ${sizeText(room.freeBytes)} left, which its other disks need. The VM still uses its old disk`,
+      };
     }
-    const room = await tryRead(usableRoomFor(this.#world, host, plan.to.path, signal));
-    if (!room.known || room.value === undefined || room.value.availableBytes >= this.#reservedBytes) return undefined;
-    return nearlyFull(room.value.pool, room.value.availableBytes);
+    return undefined;
   }
 
-  async #observeCeph(image: NetworkBacking, signal: AbortSignal): Promise<MoveFailure | undefined> {
-    const { host, plan } = this.#request;
-    const spaces = await this.#world.files(host)?.cephPoolSpaces(image, signal);
-    const space = spaces?.known === true ? spaces.value.get(dirname(image.name)) : undefined;
-    if (space === undefined) return undefined;
-    const { usedBytes, freeBytes } = space;
-    const isFull = freeBytes < reservedBytes(usedBytes + freeBytes) * limits.reserveRatio;
-    return isFull ? nearlyFull(plan.to.pool ?? plan.to.path, freeBytes) : undefined;
+  /** Resolves when a pool is nearly full, or with undefined after an abort. */
+  async untilFull(signal: AbortSignal): Promise<MoveFailure | undefined> {
+    while (this.#places.length > 0) {
+      await this.#world.clock.sleep(this.#pollMs, signal).catch(() => undefined);
+      if (signal.aborted) break;
+      const failure = await this.observe(signal);
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
   }
 }
-
-const nearlyFull = (pool: string, freeBytes: number): MoveFailure => ({
-  code: "move.failed",
-  message: `the storage pool ${pool} has only ${(freeBytes / 2 ** 30).toFixed(1)} GiB left, which its other disks need. The VM still uses its old disk`,
-});

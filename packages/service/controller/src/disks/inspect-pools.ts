@@ -1,6 +1,5 @@
 /** Reads the storage pools of a host, and which of them share a file system or folder with other pools. */
-import { isPoolOfFiles } from "@trunkline/migration";
-import { basename } from "node:path";
+import { groupAt, isPoolOfFiles } from "@trunkline/migration";
 import { remembered } from "@trunkline/model";
 import type { FolderProof, HostName, ImageObservation, NetworkBacking } from "@trunkline/model";
 import type { CephImages, CephPoolSpace, StoragePoolReading, World } from "@trunkline/ports";
@@ -75,9 +74,6 @@ export async function sameFoldersOn(
 /** These pools list the LUNs of a storage system, and always report that nothing is free. */
 const lunTypes = new Set(["iscsi", "iscsi-direct", "scsi", "mpath"]);
 
-/** True for the types of pools in which libvirt can create the new image of a disk move. */
-export const takesNewImages = (type: string): boolean => isPoolOfFiles(type) || type === "logical";
-
 /** Reads the file system itself, because libvirt updates the figures of a pool only when the pool is refreshed. */
 async function folderFigures(
   world: World,
@@ -121,9 +117,10 @@ function cephFigures(
 }
 
 async function groupOf(world: World, host: HostName, path: string, signal: AbortSignal): Promise<Partial<HostPool>> {
-  const group = await world.storage(host)?.volumeGroup(basename(path), signal);
-  if (group?.known !== true) return {};
-  const { capacityBytes, freeBytes, uuid } = group.value;
+  const groups = await world.storage(host)?.volumeGroups(signal);
+  const group = groups?.known === true ? groupAt(groups.value, path) : undefined;
+  if (group === undefined) return {};
+  const { capacityBytes, freeBytes, uuid } = group;
   return { capacityBytes, freeBytes, space: uuid, folder: uuid };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Lists and deletes files that moves left behind. An operator may ask for the deletion, and so may automatic storage
- * balancing for the images of its own disk moves. Invariant: in both cases a file is deleted only if `reasonsToKeep`
- * finds no reason.
+ * balancing for the images of its own disk moves, and a migration for the file that its copy replaces. Invariant: a file
+ * is deleted only if `reasonsToKeep` finds no reason.
  */
 import { setMaxListeners } from "node:events";
 import { dirname } from "node:path";
@@ -13,8 +13,9 @@ import { compareImages } from "../facts/disks/disk-compare.ts";
 import { neededImages } from "../facts/disks/host-images.ts";
 import { identifyFiles } from "../facts/disks/identify-files.ts";
 import { placeOfCephImage } from "../facts/disks/network-disks.ts";
+import { reasonsToKeep } from "../facts/disks/reasons-to-keep.ts";
+import type { LeftoverQuestion } from "../facts/disks/reasons-to-keep.ts";
 import { removeImage } from "./image-files.ts";
-import { reasonsToKeep } from "./reasons-to-keep.ts";
 import { controllerLimits } from "../limits.ts";
 
 export interface LeftoversOptions {
@@ -38,7 +39,7 @@ export class Leftovers {
     const { world, store, snapshot } = this.#options;
     setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const leftovers = await store.disks.leftovers();
-    const question = { world, snapshot: snapshot(), survey: neededImages(world) };
+    const question = { world, vms: snapshot().vms, survey: neededImages(world) };
     const foldersOf = poolFolders(world, signal);
     const statuses = leftovers.map(async (leftover) => {
       const why = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
@@ -52,7 +53,7 @@ export class Leftovers {
     const { world, store, snapshot, log } = this.#options;
     const leftover = (await store.disks.leftovers()).find((one) => one.id === id);
     if (leftover === undefined) throw new TrunklineError("leftover.unknown", `no move left a file with the ID ${id}`);
-    const { host, path, vm, vmName, ceph } = leftover;
+    const { host, path, vm, vmName } = leftover;
     if (this.#removed.has(id))
       throw new TrunklineError("leftover.needed", `${path} on ${host} is already being deleted`);
     this.#removed.add(id);
@@ -62,18 +63,11 @@ export class Leftovers {
         await store.disks.removeLeftover(id);
         return;
       }
-      const question = { world, snapshot: snapshot(), survey: neededImages(world), readsFiles: true };
-      const reasons = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
-      const files = world.files(host);
-      if (reasons.length > 0)
-        throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
-          details: { reasons },
-        });
-      const deleter = await hostToDelete(world, leftover, poolFolders(world, signal), signal);
-      if (deleter === undefined)
-        throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${withoutPool(leftover)}`);
-      log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host });
-      await (ceph === undefined ? removeImage(world, deleter, path, signal) : files?.removeCephImage(ceph, signal));
+      const moving = this.#whyMoving(leftover);
+      if (moving !== undefined) throw needed(leftover, moving);
+      await deleteUnneeded({ world, vms: snapshot().vms, readsFiles: true }, leftover, signal, () =>
+        log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host }),
+      );
       await store.disks.removeLeftover(id);
     } finally {
       this.#removed.delete(id);
@@ -95,6 +89,48 @@ export class Leftovers {
     return this.#options.isMoving(vm) ? [`${vmName} is being moved`] : undefined;
   }
 }
+
+/**
+ * Deletes the file that a VM has left at the place of a new copy of its disk. The proof of the checks is repeated.
+ * @throws leftover.needed, host.failed, host.unreachable, store.failed.
+ */
+export async function replaceLeftover(
+  { world, store, snapshot }: Pick<LeftoversOptions, "world" | "store" | "snapshot">,
+  id: string,
+  announce: (text: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const leftover = (await store.disks.leftovers()).find((one) => one.id === id);
+  if (leftover === undefined) return;
+  const { host, path, vmName } = leftover;
+  await deleteUnneeded({ world, vms: snapshot().vms, isReplaced: true }, leftover, signal, () =>
+    announce(`deleting ${path} on ${host}, the unused former disk of ${vmName}`),
+  );
+  await store.disks.removeLeftover(id);
+}
+
+async function deleteUnneeded(
+  question: Omit<LeftoverQuestion, "survey">,
+  leftover: DiskLeftover,
+  signal: AbortSignal,
+  announce: () => void,
+): Promise<void> {
+  const { world } = question;
+  const { host, ceph } = leftover;
+  const reasons = await reasonsToKeep({ ...question, survey: neededImages(world) }, leftover, signal);
+  if (reasons.length > 0) throw needed(leftover, reasons);
+  const deleter = await hostToDelete(world, leftover, poolFolders(world, signal), signal);
+  if (deleter === undefined) throw needed(leftover, [withoutPool(leftover)]);
+  announce();
+  await (ceph === undefined
+    ? removeImage(world, deleter, leftover, signal)
+    : world.files(host)?.removeCephImage(ceph, signal));
+}
+
+const needed = ({ host, path }: DiskLeftover, reasons: readonly string[]): TrunklineError =>
+  new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
+    details: { reasons },
+  });
 
 type FoldersOf = (host: HostName) => Promise<readonly (string | undefined)[]>;
 

@@ -12,15 +12,19 @@ import type { LeftFile } from "../state/move-observer.ts";
 export async function noteLeftover(
   world: World,
   records: Pick<DiskRecords, "leftovers" | "putLeftover" | "removeLeftover">,
-  file: LeftFile,
+  { asCopied, ...file }: LeftFile,
 ): Promise<void> {
   const { host, path, vm, replacedBy, ceph } = file;
   const signal = world.clock.deadline(sharedLimits.questionMs);
-  const [image] =
+  const [seen] =
     ceph === undefined
       ? await identifyFiles(world.files(host), [path], signal)
       : [{ place: await placeOfCephImage(world.files(host), ceph, signal) }];
-  for (const earlier of await records.leftovers()) {
+  const image = seen?.place.kind === "file" ? { ...seen, place: { ...seen.place, ...asCopied } } : seen;
+  const leftovers = await records.leftovers();
+  // The file may still be the one of the earlier record, which then decides.
+  if (file.doubt !== undefined && leftovers.some((earlier) => earlier.host === host && earlier.path === path)) return;
+  for (const earlier of leftovers) {
     if (earlier.vm !== vm || earlier.id === file.id) continue;
     if ([replacedBy, file].some((one) => earlier.host === one.host && earlier.path === one.path))
       await records.removeLeftover(earlier.id);
@@ -31,7 +35,7 @@ export async function noteLeftover(
 }
 
 export const filesLeftBy = ({ id, vm, vmName, source, target, plan }: MoveRequest): readonly LeftFile[] =>
-  (plan?.disks ?? []).map(({ target: disk, path, targetPath = path, format, allocatedBytes }) => ({
+  (plan?.disks ?? []).map(({ target: disk, path, targetPath = path, format, allocatedBytes, sourceFile }) => ({
     id: `${id}-${disk}`,
     host: source,
     path,
@@ -40,4 +44,5 @@ export const filesLeftBy = ({ id, vm, vmName, source, target, plan }: MoveReques
     replacedBy: { host: target, path: targetPath },
     format,
     bytes: allocatedBytes,
+    asCopied: sourceFile,
   }));

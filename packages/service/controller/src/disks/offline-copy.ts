@@ -1,12 +1,13 @@
 /** Plans and observes the copy of a disk whose VM is off. The host locks the images, so that the VM cannot start meanwhile. */
-import { unknown } from "@trunkline/migration";
+import { offlineCopyOf, unknown } from "@trunkline/migration";
 import type { DiskObservation } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskMovePlan, DiskMoveRequest, VmObservation } from "@trunkline/model";
+import type { DiskMovePlan, DiskMoveRequest, OfflineCopy, VmObservation } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { DiskCopyProgress, DiskImageRef, DiskPlaces, DiskSize, HostFiles, ImageCopyState } from "@trunkline/ports";
+import type { DiskCopyProgress, DiskImageRef, DiskPlaces, HostFiles, ImageCopyState } from "@trunkline/ports";
 
-export interface OfflinePlan extends Pick<DiskMovePlan, "offline" | "allocatedBytes"> {
+interface OfflinePlan {
+  readonly offline: OfflineCopy;
   /** Why the host cannot copy the image. Undefined: it can. */
   readonly obstacle: string | undefined;
 }
@@ -14,7 +15,6 @@ export interface OfflinePlan extends Pick<DiskMovePlan, "offline" | "allocatedBy
 interface OfflineQuestion extends Pick<DiskPlaces, "slice"> {
   readonly from: DiskImageRef;
   readonly to: DiskImageRef;
-  readonly size: DiskSize;
 }
 
 /** Only files and devices have locks that keep a VM from starting. @throws vm.not-running. */
@@ -29,22 +29,13 @@ export function requireLockable({ name }: Pick<VmObservation, "name">, disk: str
 
 export async function planOfflineCopy(
   files: HostFiles | undefined,
-  { from, to, slice, size }: OfflineQuestion,
+  { from, to, slice }: OfflineQuestion,
   signal: AbortSignal,
 ): Promise<OfflinePlan> {
-  const isAlike = from.kind === "file" && to.kind === "file" && from.format === to.format && slice === undefined;
-  const image = isAlike && from.format !== "raw" ? await files?.readImage(from.path, from.format, signal) : undefined;
-  const isLayered = image?.known === true && image.value.backingChain.length > 0;
-  const offline = { method: isAlike && !isLayered ? "file" : "convert", ...(slice && { slice }) } as const;
-  const measured = (await files?.measureImageCopy({ from, ...offline }, signal)) ?? unknown(noShell);
-  return {
-    offline,
-    allocatedBytes:
-      offline.method === "convert" && measured.known
-        ? Math.min(measured.value, size.capacityBytes)
-        : size.allocatedBytes,
-    obstacle: measured.known ? undefined : measured.why,
-  };
+  const image = from.format === "raw" ? undefined : await files?.readImage(from.path, from.format, signal);
+  const offline = offlineCopyOf(from, to, slice, image?.known === true && image.value.backingChain.length > 0);
+  const able = (await files?.canCopyImage({ source: { from, ...offline } }, signal)) ?? unknown(noShell);
+  return { offline, obstacle: able.known ? undefined : able.why };
 }
 
 /** Adds the state of the copy to libvirt's answer about the VM. Pure. */

@@ -4,7 +4,7 @@ import { TrunklineError, hostName } from "@trunkline/model";
 import type { VmObservation } from "@trunkline/model";
 import type { DiskImageRef, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
-import { usableRoomFor } from "../facts/disks/usable-room.ts";
+import { roomAt } from "../facts/disks/place-room.ts";
 import { planDiskMove } from "./disk-move-plan.ts";
 import { poolsOn } from "./inspect-pools.ts";
 
@@ -20,9 +20,12 @@ function worldWith(pool: object, live = file): World {
     diskPlaces: async () => ({ live }),
     diskSizes: async () => [{ target: "vda", capacityBytes: 64, allocatedBytes: 0, belowBytes: 0 }],
     storagePools: async () => [{ ...common, ...pool }],
-    roomFor: async () => ({ pool: "new", availableBytes: 200, hasFile: false }),
+    roomFor: async () => ({ pool: "new", capacityBytes: 900, availableBytes: 200, hasFile: false }),
   };
-  const storage = { fileSystemSpace: async () => known({ capacityBytes: 900, freeBytes: 65 }) };
+  const storage = {
+    fileSystemId: async () => known("1"),
+    fileSystemSpace: async () => known({ capacityBytes: 900, freeBytes: 65 }),
+  };
   return { hypervisor: () => hypervisor, files: () => undefined, storage: () => storage } as unknown as World;
 }
 
@@ -50,8 +53,9 @@ it.each([{ type: "iscsi-direct" }, { type: "iscsi" }, { type: "mpath" }, { type:
   },
 );
 
-it("blocks that are reserved for root are no room for an image", async () => {
-  expect(await usableRoomFor(worldWith({}), host, "/vms/a", never)).toMatchObject({ availableBytes: 65 });
+it("blocks that are reserved for root are no room for an image, and neither is the reserve", async () => {
+  const room = await roomAt(worldWith({}), host, { ...file, pool: "new" }, never);
+  expect(room).toMatchObject({ freeBytes: 65, availableBytes: 20 });
 });
 
 it("a host that stops answering while a disk move is planned is reported as unreachable", async () => {

@@ -3,6 +3,7 @@
  * moves then decide on each one, and a refused one makes room for another choice.
  */
 import { setMaxListeners } from "node:events";
+import { takesNewImages } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type {
   DiskLeftover,
@@ -18,7 +19,6 @@ import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
 import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
-import { takesNewImages } from "./inspect-pools.ts";
 import type { StorageView } from "./storage-view.ts";
 import type { StorageSpec } from "../plane/storage-plane.ts";
 import { controllerLimits } from "../limits.ts";

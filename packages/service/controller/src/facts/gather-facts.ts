@@ -96,7 +96,8 @@ export async function gatherFacts(
   const readParts = described.then(async (vm) =>
     kept === undefined ? await partsOf(world, spec, vm, signal) : undefined,
   );
-  const ends = { source: sourceName, target: spec.target, requested: spec.requested, reading: switches };
+  const { requested, copyStorage } = spec;
+  const ends = { source: sourceName, target: spec.target, requested, records: copyStorage?.records, reading: switches };
   const planned =
     kept === undefined ? readRenames(world, ends, async () => await readParts, signal) : Promise.resolve(kept.planned);
   // The test of the VLANs takes longest, so it starts first.
@@ -117,7 +118,7 @@ export async function gatherFacts(
   );
   // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
-  const [parts, { renames, checks: renameChecks }] = await Promise.all([readParts, planned]);
+  const [parts, { renames, places, checks: renameChecks }] = await Promise.all([readParts, planned]);
   const vm = parts?.current ?? (await described);
 
   const frozen =
@@ -167,22 +168,8 @@ export async function gatherFacts(
     spec.vm.power === "shutoff" ? undefined : emulatorOf(source, vm, signal),
   ]);
 
-  const storage =
-    spec.copyStorage === undefined
-      ? undefined
-      : await inspectDisks(
-          world,
-          {
-            ...spec.copyStorage,
-            vm,
-            renames,
-            source: sourceName,
-            target: spec.target,
-            alongside: spec.alongside,
-            isLive: spec.vm.power !== "shutoff",
-          },
-          signal,
-        );
+  const copies = { vm, summary: spec.vm, renames, places, target: spec.target, alongside: spec.alongside };
+  const storage = copyStorage && (await inspectDisks(world, { ...copyStorage, ...copies }, signal));
   const targetInventory = hostOf(world, spec.target);
   const budget = targetInventory?.memoryMiB;
   const over = overNetwork(document.known ? document.value : undefined, world.inventory, pathToTarget);

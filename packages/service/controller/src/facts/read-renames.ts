@@ -1,20 +1,17 @@
-/** Reads the facts for `planRenames`. Asks no host if neither the request nor the two hosts have other names. */
-import { known, planRenames } from "@trunkline/migration";
-import type { PlannedRenames, RequestedNames } from "@trunkline/migration";
+/** Reads the facts for `planRenames`. Asks no host if nothing is copied, and no names of the request or hosts differ. */
+import { planRenames } from "@trunkline/migration";
+import type { PlannedRenames } from "@trunkline/migration";
 import { hasOwnNames, isSameImageName, namesOfHost } from "@trunkline/model";
-import type { BackedUpVm, DiskBacking, HostName, NamedParts, VmDescription } from "@trunkline/model";
-import { tryRead } from "../concurrency/try-read.ts";
+import type { BackedUpVm, DiskBacking, NamedParts, VmDescription } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { networkingOf } from "../network/host-bridges.ts";
 import type { StartedReading } from "../network/host-bridges.ts";
 import { readFabric } from "../network/read-fabric.ts";
-import { nameOf, pathOf } from "./disks/disk-identity.ts";
+import { readImageFacts } from "./disks/image-places.ts";
+import type { ImageQuestion } from "./disks/image-places.ts";
 import type { VmParts } from "./vm-parts.ts";
 
-interface RenameQuestion {
-  readonly source: HostName;
-  readonly target: HostName;
-  readonly requested?: RequestedNames | undefined;
+interface RenameQuestion extends Pick<ImageQuestion, "source" | "target" | "requested" | "records"> {
   readonly reading?: StartedReading | undefined;
 }
 
@@ -33,11 +30,7 @@ export async function readRenames(
     ...(stored.known && stored.value !== undefined ? [partsNamedBy(stored.value.description)] : []),
     ...(snapshots.known ? snapshots.value.flatMap(({ uses }) => uses ?? []) : []),
   ];
-  const locate = async (volume: DiskBacking): Promise<string | undefined> => {
-    const path = await pathOf(world.files(question.source), volume, signal);
-    return typeof path === "string" ? path : undefined;
-  };
-  return await plan(world, question, { vm: current, others, locate }, signal);
+  return await plan(world, question, { vm: current, others }, signal);
 }
 
 /** For a start from the backup of a definition, which has the names of the host where it was read. Does not ask that host. */
@@ -52,8 +45,7 @@ export async function readRenamesOfBackup(
   const identified = disks.flatMap(({ images }) => images);
   const images = [...identified.map(({ backing }) => backing), ...Object.values(lastRun?.inUse ?? {})];
   const others = [{ nics: [], images }, ...snapshots.flatMap(({ uses }) => uses ?? [])];
-  const locate = async (volume: DiskBacking) =>
-    identified.find(({ backing }) => isSameImageName(backing, volume))?.path;
+  const locate = (volume: DiskBacking) => identified.find(({ backing }) => isSameImageName(backing, volume))?.path;
   return await plan(world, question, { vm, others, locate }, signal);
 }
 
@@ -62,45 +54,25 @@ const mayRename = (
   { source, target, requested }: RenameQuestion,
 ): boolean =>
   source !== target &&
-  ((requested?.networks ?? requested?.storage) !== undefined ||
+  ((requested?.networks ?? requested?.storage ?? requested?.copyStorage) !== undefined ||
     [source, target].some((host) => hasOwnNames(namesOfHost(inventory, host))));
 
-interface WholeVm {
-  readonly vm: VmDescription;
+interface WholeVm extends Pick<ImageQuestion, "vm" | "locate"> {
   readonly others: readonly NamedParts[];
-  /** Returns the path of a volume on the source. */
-  readonly locate: (volume: DiskBacking) => Promise<string | undefined>;
 }
 
 async function plan(
   world: InformedWorld,
-  { source, target, requested = {}, reading }: RenameQuestion,
+  question: RenameQuestion,
   { vm, others, locate }: WholeVm,
   signal: AbortSignal,
 ): Promise<PlannedRenames> {
-  const parts = [...others, partsNamedBy(vm)];
-  const named = [...new Map(parts.flatMap(({ images }) => images).map((image) => [nameOf(image), image])).values()];
-  const needsPools = requested.storage !== undefined || named.some(({ kind }) => kind === "volume");
-  const listed = needsPools ? world.hypervisor(target).storagePools?.(signal, "none") : undefined;
-  const [networking, pools, ...located] = await Promise.all([
+  const { source, target, reading } = question;
+  const [networking, facts] = await Promise.all([
     networkingOf(world, target, reading ?? readFabric(world, signal, { down: new Set([source]) }), signal),
-    listed === undefined ? known([]) : tryRead(listed),
-    ...named.map(async (image) => {
-      const path = image.kind === "volume" ? await locate(image) : "path" in image ? image.path : undefined;
-      return path === undefined ? [] : [{ image, path }];
-    }),
+    readImageFacts(world, { ...question, vm, locate, others: others.flatMap(({ images }) => images) }, signal),
   ]);
-  return planRenames({
-    vm,
-    target,
-    requested,
-    sourceNames: namesOfHost(world.inventory, source),
-    targetNames: namesOfHost(world.inventory, target),
-    nics: parts.flatMap(({ nics }) => nics),
-    images: located.flat(),
-    networking,
-    pools,
-  });
+  return planRenames({ ...facts, nics: [...others.flatMap(({ nics }) => nics), ...vm.nics], networking });
 }
 
 const partsNamedBy = ({ nics, disks }: VmDescription): NamedParts => ({

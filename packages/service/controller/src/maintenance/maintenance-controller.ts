@@ -60,8 +60,6 @@ import { RecentPreviews } from "../state/recent-previews.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { EvacuationWork } from "./evacuation-work.ts";
 import type { EvacuationWorkOptions } from "./evacuation-work.ts";
-import { removeOldDisks } from "./old-disks.ts";
-import type { OldDisksOptions } from "./old-disks.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { notCancellable } from "../tasks/tasks.ts";
@@ -80,7 +78,7 @@ const limits = {
   retryMs: 30_000,
 } as const;
 
-export interface MaintenanceControllerOptions extends EvacuationWorkOptions, OldDisksOptions {
+export interface MaintenanceControllerOptions extends EvacuationWorkOptions {
   readonly world: World;
   readonly store: Store;
   readonly intents: CurrentIntents;
@@ -355,8 +353,6 @@ export class MaintenanceController {
     const vms = next.vms.map((entry) => ({ ...entry, move: idOf.get(entry.vm) ?? entry.move }));
     const evacuation = { ...next, vms };
     const act = async (): Promise<AfterStep> => {
-      for (const { vm, target, copyStorage } of moves)
-        if (copyStorage !== undefined) await removeOldDisks(this.#options, target, [vm], before.requestedBy, signal);
       for (const move of moves) if (this.#wanted(before.host) !== undefined) await queue.request(move);
       await this.cancelMoves(before.host);
       await this.#wake(wake, before);

@@ -2,15 +2,13 @@
 import { returnableVms } from "@trunkline/scheduler";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import type { AwayVm, AwayVms, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { BatchCause, BatchController } from "../moves/batch-controller.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
-import { removeOldDisks } from "./old-disks.ts";
-import type { OldDisksOptions } from "./old-disks.ts";
 import { planProgress, vmsOfBatch, vmsOfEvacuation } from "./plan-progress.ts";
 import type { PlannedVm } from "./plan-progress.ts";
 
@@ -22,7 +20,8 @@ const limits = {
   leavingPollMs: 500,
 } as const;
 
-export interface VmReturnsOptions extends OldDisksOptions {
+export interface VmReturnsOptions {
+  readonly store: Store;
   readonly world: World;
   readonly intents: CurrentIntents;
   readonly cluster: ClusterView;
@@ -92,13 +91,6 @@ export class VmReturns {
       world.clock.timestamp(),
     );
     if (vms.length === 0) return null;
-    await removeOldDisks(
-      this.#options,
-      host,
-      vms.map(({ vm }) => vm),
-      actor,
-      signal,
-    );
     const moves = vms.map(({ vm }) => ({ vm, target: host, after: [] }));
     const batch = await batchRequests.request(
       { moves, onFailure: "continue", options: { ...defaultMoveOptions, allowOffline: true }, copiesDisks: true },

@@ -1,5 +1,5 @@
 /** Plans the copy of a migration, and has `judgeVm` judge it. */
-import { firstSampleMs, memoryTraffic } from "@trunkline/migration";
+import { firstSampleMs, memoryTraffic, renamesWithCopies } from "@trunkline/migration";
 import type { IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
 import { defined, settingsBetween } from "@trunkline/model";
 import type {
@@ -20,7 +20,7 @@ import type { PlannedCopy } from "./judge-vm.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
 import { idleProcessorsOf } from "./copy/idle-processors.ts";
-import { planStoppedMove } from "./stopped-vm.ts";
+import { planStoppedMove } from "./plan-stopped-move.ts";
 
 /**
  * @param vm the VM with its current host, which becomes the request's source.
@@ -39,7 +39,11 @@ export async function judgeMove(
     const judged = await judgeVm(
       context,
       { ...question, purpose: "stopped-move" },
-      (facts) => planStoppedMove(asked, facts),
+      async (facts) => {
+        const user = linkUserOf(asked, memoryTraffic(facts.fabric, asked.source, asked.target));
+        const limits = { rateBps: grantedBps(context, user, facts), tls: securityOf(context, asked) };
+        return await planStoppedMove(world, asked, facts, limits, signal);
+      },
       signal,
     );
     return { ...judged, request: judged.copy.request };
@@ -110,11 +114,11 @@ async function planLiveCopy(
     ...(isPaused ? { guest: "paused", mode: asked.mode === "postcopy" ? "precopy" : asked.mode } : {}),
     memoryMiB: facts.vm.memoryMiB,
     isPersistent: vm.persistent,
-    renames: facts.renames,
+    renames: renamesWithCopies(facts),
   };
   const links = memoryTraffic(facts.fabric, request.source, request.target);
   const user = linkUserOf(request, links);
-  const rateBps = context.rates.offerBps(user, facts.fabric) ?? context.shareBps ?? request.maxRateBps;
+  const rateBps = grantedBps(context, user, facts);
   const cpuRatio = context.snapshot.vms.find(({ id }) => id === vm.id)?.cpuUsedRatio ?? null;
   const guest = {
     facts,
@@ -161,6 +165,9 @@ async function planLiveCopy(
     },
   };
 }
+
+const grantedBps = ({ rates, shareBps }: MoveContext, user: LinkUser, { fabric }: MoveFacts): number | undefined =>
+  rates.offerBps(user, fabric) ?? shareBps ?? user.askedBps;
 
 const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
 

@@ -193,6 +193,7 @@ async function factsFor(
     requested: request && {
       networks: request.networks,
       storage: request.storage,
+      copyStorage: request.copyStorage,
       isForSeveral: planView !== undefined || request.asked.parent !== undefined,
     },
   };

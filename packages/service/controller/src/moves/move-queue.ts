@@ -20,6 +20,7 @@ import { deferred, refuseReadOnly } from "@trunkline/ports";
 import { admit, isQuietVm } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
+import { replaceLeftover } from "../disks/leftovers.ts";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
@@ -38,7 +39,7 @@ import { LeftDescriptions } from "./left-descriptions.ts";
 import { SettleController } from "./settle-controller.ts";
 import { Signal } from "../concurrency/signal.ts";
 import { controllerLimits } from "../limits.ts";
-import type { LeftFile } from "../state/move-observer.ts";
+import type { LeftFile, MoveObserver } from "../state/move-observer.ts";
 import { executeManagedMove } from "./managed/execute-managed.ts";
 import { foreignMoves } from "./managed/foreign-moves.ts";
 import type { JudgedManagedMove } from "./managed/judge-managed.ts";
@@ -433,7 +434,14 @@ export class MoveQueue {
       rates.release(request.id);
       this.pump();
     };
-    const observer = { ...events, phase, queuesAdded, fileLeft: this.#fileLeft };
+    const observer: MoveObserver = {
+      ...events,
+      phase,
+      queuesAdded,
+      fileLeft: this.#fileLeft,
+      replaceLeftover: async (id, signal) =>
+        await replaceLeftover(this.#options, id, (text) => events.remark(text), signal),
+    };
     if (remark !== undefined) observer.remark(remark);
     let mayStopBatch = false;
     let hasSucceeded = false;

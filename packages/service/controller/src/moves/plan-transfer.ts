@@ -85,11 +85,8 @@ export async function planTransfer(
   const ofVm = await journal.pageMoves({ vm: request.vm, isOver: true, limit: limits.historyRows });
   const ofAny = await journal.pageMoves({ host: request.target, isOver: true, limit: limits.historyRows });
   const disks = diskCopiesOf(facts);
-  const migrationInterface = world.inventory.hosts.find((host) => host.name === request.target)?.migration;
-  const other = migrationInterface?.also?.find(({ address }) => address === facts.migrationNetwork.targetAddress);
-  const cardBps = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
   const pathBps = memoryPathBps(facts.fabric, request.source, request.target);
-  const declared = lowerOf(cardBps, pathBps);
+  const declared = declaredBps(world.inventory, facts);
   const onPath = recentOf(finishedBeside(ofAny, (move) => isSamePath(move, request)));
   const expectedBps = lowerOf(rateBps, roomBps);
   const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
@@ -179,7 +176,17 @@ export async function planTransfer(
   };
 }
 
-const lowerOf = (one: number | undefined, other: number | undefined): number | undefined =>
+/** The lower of the rates of the target's network card and of the links to it. */
+export function declaredBps(
+  { hosts }: Inventory,
+  { source, target, fabric, migrationNetwork }: MoveFacts,
+): number | undefined {
+  const main = hosts.find(({ name }) => name === target)?.migration;
+  const other = main?.also?.find(({ address }) => address === migrationNetwork.targetAddress);
+  return lowerOf((other ?? main)?.rateBps ?? migrationNetwork.rateBps, memoryPathBps(fabric, source, target));
+}
+
+export const lowerOf = (one: number | undefined, other: number | undefined): number | undefined =>
   one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
 
 async function relayProblemOf(

@@ -1,22 +1,10 @@
 import { carries, indexFabric } from "@trunkline/fabric";
 import type { FabricIndex, Port } from "@trunkline/fabric";
-import {
-  TrunklineError,
-  assert,
-  holdsMemory,
-  isBlocked,
-  namesOfHost,
-  propertiesOf,
-  remembered,
-  translatedPath,
-} from "@trunkline/model";
+import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembered } from "@trunkline/model";
 import { KnownVerdicts } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
 import { copiedBytes } from "@trunkline/migration";
-import { neededImages } from "../facts/disks/host-images.ts";
-import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
-import { nameOf } from "../facts/disks/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
 import { judgeMove } from "./judge-move.ts";
 import { judgeVm } from "./judge-vm.ts";
@@ -158,14 +146,7 @@ export function moveVerdicts(
     const isCopied = context.copiesDisks === true && blocks.some(isAboutDisk);
     const mayShare = isCopied && blocks.every(isAboutDisk) && holdsMemory(vm) && vm.allows === undefined;
     const shared = mayShare ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
-    const copied = async (): Promise<MoveVerdict> =>
-      await withoutOldDisks(
-        { ...context, planView },
-        { vm, target },
-        await ask({ ...options, copyStorage: "full" }),
-        signal,
-      );
-    const verdict = shared ?? (isCopied ? await copied() : plain);
+    const verdict = shared ?? (isCopied ? await ask({ ...options, copyStorage: "full" }) : plain);
     if (origin === "operator") return verdict;
     const checks = withoutPlanned(verdict.checks);
     const { evacuation } = context;
@@ -207,33 +188,6 @@ async function withSharedPlaces(
     diskMoves: places.diskMoves,
     network,
   };
-}
-
-/** An evacuation deletes the file that the same disk left on the target earlier, if nothing needs this file. */
-async function withoutOldDisks(
-  { world, store, snapshot, evacuation, planView }: VerdictOptions & { readonly planView: PlanView },
-  { vm, target }: PlacementQuestion,
-  verdict: MoveVerdict,
-  signal: AbortSignal,
-): Promise<MoveVerdict> {
-  if (evacuation === undefined || !isBlocked(verdict.checks)) return verdict;
-  const own = (await store.disks.leftovers()).filter((file) => file.vm === vm.id && file.host === target);
-  const question = { world, snapshot, survey: neededImages(world) };
-  let { checks, copiedDiskBytes } = verdict;
-  for (const file of own) {
-    const path = translatedPath(file.path, namesOfHost(world.inventory, target), namesOfHost(world.inventory, vm.host));
-    const disk = planView.described.get(vm.id)?.disks.find(({ backing }) => nameOf(backing) === (path ?? file.path));
-    const block = checks.find(
-      ({ rule, severity, subject }) =>
-        rule === "disk-copy" && severity === "block" && subject === `${vm.name}/${disk?.target ?? ""}`,
-    );
-    if (block === undefined || (await reasonsToKeep(question, file, signal)).length > 0) continue;
-    const message = `the unused copy of ${file.path} that an earlier move left on ${target} is deleted first`;
-    const deletion = { rule: block.rule, severity: "warn", subject: block.subject, message } as const;
-    checks = [...checks.filter((check) => check !== block), deletion];
-    copiedDiskBytes = (copiedDiskBytes ?? 0) + file.bytes;
-  }
-  return { ...verdict, checks, copiedDiskBytes };
 }
 
 const isAboutDisk = ({ rule }: CheckResult): boolean => propertiesOf(rule).cause === "local-disk";

@@ -89,10 +89,7 @@ export function reportOf(input: ReportInput): MoveReport {
       ...(run.state.phase === "completed" ? run.definition : []),
       ...(input.after ?? []),
     ],
-    failure:
-      run.autoCancelReason === undefined || run.state.phase !== "cancelled"
-        ? failureIn(run.state)
-        : autoCancelFailure[run.autoCancelReason](request),
+    failure: (run.state.phase === "cancelled" ? autoCancelledBy(run, request) : undefined) ?? failureIn(run.state),
   };
 }
 
@@ -155,6 +152,11 @@ export const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: Move
     message: `${target} received no more data, so the migration was cancelled. The VM stays on its host`,
   }),
 };
+
+const autoCancelledBy = (
+  { roomFailure, autoCancelReason }: Pick<MoveRun, "roomFailure" | "autoCancelReason">,
+  request: MoveRequest,
+): MoveFailure | undefined => roomFailure ?? (autoCancelReason && autoCancelFailure[autoCancelReason](request));
 
 const hasShutDown = (state: MoveState | undefined): boolean =>
   state?.phase === "cancelled" && state.isGuestOff === true;

@@ -21,6 +21,12 @@ const noMemory = {
   dirtyRateBps: undefined,
 } as const;
 
+/** The progress of work that copies only disks. */
+export const diskProgress = (
+  elapsedMs: number,
+  { copiedBytes, totalBytes }: Pick<DiskCopyProgress, "copiedBytes" | "totalBytes">,
+): TransferProgress => ({ ...noMemory, elapsedMs, disks: { totalBytes, remainingBytes: totalBytes - copiedBytes } });
+
 export class MoveEvents {
   readonly progress = new Signal<MoveProgress>();
   readonly #events: EventLog;
@@ -56,9 +62,8 @@ export class MoveEvents {
     this.#log.info(text, { move });
   }
 
-  copies(move: MoveId, elapsedMs: number, { copiedBytes, totalBytes }: DiskCopyProgress): void {
-    const disks = { totalBytes, remainingBytes: totalBytes - copiedBytes };
-    this.progress.emit({ move, progress: { ...noMemory, elapsedMs, disks } });
+  copies(move: MoveId, elapsedMs: number, copy: DiskCopyProgress): void {
+    this.progress.emit({ move, progress: diskProgress(elapsedMs, copy) });
   }
 
   worldOf(world: InformedWorld, { id }: MoveRequest): InformedWorld {

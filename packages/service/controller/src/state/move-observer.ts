@@ -1,8 +1,11 @@
 import type { MovePhase, MoveState } from "@trunkline/migration";
 import type { TransferProgress } from "@trunkline/ports";
-import type { DiskLeftover } from "@trunkline/model";
+import type { DiskCopy, DiskLeftover } from "@trunkline/model";
 
-export type LeftFile = Omit<DiskLeftover, "image" | "leftAt">;
+export interface LeftFile extends Omit<DiskLeftover, "image" | "leftAt"> {
+  /** The file before it was copied, so that a later change is noticed. Absent: as it is now. */
+  readonly asCopied?: DiskCopy["sourceFile"];
+}
 
 export interface MoveObserver {
   phase(phase: MovePhase, state: MoveState): void;
@@ -10,4 +13,6 @@ export interface MoveObserver {
   remark(text: string): void;
   readonly queuesAdded?: (ports: readonly string[]) => void;
   readonly fileLeft?: (file: LeftFile) => Promise<void>;
+  /** Deletes the leftover with this ID, if nothing needs it. Rejects otherwise. */
+  readonly replaceLeftover?: (id: string, signal: AbortSignal) => Promise<void>;
 }

@@ -56,18 +56,26 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       if (image === undefined) return unknown(missing(location));
       return known({ capacityBytes: image.capacityBytes, allocatedBytes: image.heldBytes, belowBytes: 0 });
     }),
-  measureImageCopy: async ({ from: { path } }, signal) =>
+  mappedData: async ({ from: { path } }, signal) =>
     await line.ask(signal, (host) => {
-      const image = imageAt(host, path);
-      return image === undefined ? unknown(missing(path)) : known(image.heldBytes);
+      const bytes = imageAt(host, path)?.heldBytes;
+      return bytes === undefined ? unknown(missing(path)) : known({ bytes, ownBytes: bytes, holeBytes: 0 });
     }),
+  canCopyImage: async ({ source }, signal) =>
+    await line.ask<true>(signal, (host) =>
+      source === undefined || imageAt(host, source.from.path) !== undefined
+        ? known(true)
+        : unknown(missing(source.from.path)),
+    ),
   startImageCopy: async (order, signal) => {
     const { imageCopies, shared, spec } = await line.reach(signal);
     if (imageCopies.has(order.id)) throw new TrunklineError("host.failed", `the copy ${order.id} exists`);
-    imageCopies.set(order.id, new ImageCopy(shared, spec, order));
+    const peer = line.hosts().find((host) => "address" in order && host.migrationAddress === order.address);
+    const peers = [...(peer?.imageCopies.values() ?? [])].filter((job) => job !== undefined);
+    imageCopies.set(order.id, new ImageCopy(shared, spec, order, peers));
   },
   imageCopy: async (id, signal) =>
-    await line.ask<ImageCopyState>(signal, ({ imageCopies }) => known(imageCopies.get(id)?.state ?? { kind: "none" })),
+    await line.ask<ImageCopyState>(signal, ({ imageCopies }) => known(imageCopies.get(id)?.ask() ?? { kind: "none" })),
   endImageCopy: async (id, signal) => {
     const { imageCopies } = await line.reach(signal);
     imageCopies.get(id)?.end();
@@ -91,7 +99,6 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       const image = imageAt(host, path);
       return image === undefined ? unknown(missing(path)) : known(host.shared.disks.isOpen(image));
     }),
-  mappedShare: async (_path, signal) => await line.lacks("preallocated images", signal),
   flush: async (_path, signal) => await line.ask<true>(signal, () => known(true)),
   flushDefinitions: async (signal) =>
     await line.ask<true>(signal, (host) => {
@@ -125,10 +132,17 @@ export const simulatedStorage = (line: HostLine): HostStorage => ({
       const { capacityBytes, availableBytes } = host.shared.storage.room(host.spec, poolNameOf(folder));
       return known({ capacityBytes, freeBytes: availableBytes });
     }),
-  volumeGroup: async (_name, signal) => await line.lacks("volume groups", signal),
+  volumeGroups: async (signal) => await line.ask(signal, () => known([])),
+  createThinVolume: async (_path, _thinPool, _bytes, signal) => await refuseVolume(line, signal),
+  removeThinVolume: async (_path, signal) => await refuseVolume(line, signal),
   deviceBytes: async (_path, signal) => await line.lacks("block devices", signal),
   signatures: async (_path, signal) => await line.lacks("block devices", signal),
 });
+
+async function refuseVolume(line: HostLine, signal: AbortSignal): Promise<never> {
+  await line.reach(signal);
+  throw new TrunklineError("host.failed", notSimulated("volume groups"));
+}
 
 export function simulatedFirmware(line: HostLine): FirmwareFiles {
   const refuse = async (signal: AbortSignal): Promise<string> => {

@@ -80,6 +80,26 @@ export const storageCases = (): readonly CheckCase[] => [
   ["disk-copy", "two disks on separate file systems", twoDisks(4 * gib, "254:16"), "pass"],
   ["disk-copy", "another migration needs the space", withOtherMigration(3.5 * gib, "254:0"), "block"],
   ["disk-copy", "another migration fills another file system", withOtherMigration(3.5 * gib, "254:16"), "pass"],
+  ["disk-copy", "another migration creates the same file", withOtherMigration(0, "254:0", path), "block"],
+  ["disk-copy", "a logical volume that fits with its full size", diskCopied({ to: volume }), "pass"],
+  [
+    "disk-copy",
+    "a logical volume that fits only with its data",
+    diskCopied({ to: volume, room: room({ availableBytes: 2 * gib }) }),
+    "block",
+  ],
+  [
+    "disk-copy",
+    "an inactive logical volume with the same name",
+    diskCopied({ to: volume, room: room({ hasFile: true }) }),
+    "block",
+  ],
+  ["disk-copy", "the VM's own unused file, whose room is enough", returning([]), "pass"],
+  ["disk-copy", "the VM's own file, which has changed", returning(["the file was changed"]), "block"],
+  ["disk-failover", "a disk that leaves shared storage", diskCopied({ leavesSharedStorage: true }), "warn"],
+  ["disk-failover", "a disk that was local before", diskCopied(), "silent"],
+  ["disk-checkpoints", "checkpoints, and a logical volume as the place", withCheckpoints(volume), "block"],
+  ["disk-checkpoints", "checkpoints, and a qcow2 file", withCheckpoints({ ...to, format: "qcow2" }), "silent"],
   ["disk-shared", "no other VM uses it", diskCopied(), "silent"],
   ["disk-shared", "marked as shareable", { ...diskCopied(), vm: vm({ disks: [shareable] }) }, "block"],
   [
@@ -148,6 +168,8 @@ const onTemplate = [proof(absent, { layers: ["/vm.img", "/template.img"].map((im
 
 const gib = 2 ** 30;
 const path = "/var/lib/vm.img";
+const to = { pool: "images", kind: "file", path, format: "raw" } as const;
+const volume = { pool: "vg", kind: "block", path: "/dev/vg/vm", format: "raw" } as const;
 const local = disk({ backing: { kind: "file", path } });
 const shareable = disk({ backing: { kind: "file", path }, isShareable: true });
 const readOnly = disk({ backing: { kind: "file", path }, isReadOnly: true });
@@ -191,7 +213,13 @@ function twoDisks(availableBytes: number, fileSystem = "254:0"): Partial<MoveFac
   const { storage } = diskCopied({ room: room({ availableBytes }) });
   const disks = (storage?.disks ?? []).flatMap((first) => [
     first,
-    { ...first, target: "vdb", path: "/var/lib/data.img", room: room({ availableBytes, fileSystem }) },
+    {
+      ...first,
+      target: "vdb",
+      path: "/var/lib/data.img",
+      to: { ...to, path: "/var/lib/data.img" },
+      room: room({ availableBytes, fileSystem }),
+    },
   ]);
   return {
     vm: vm({ disks: [local, { ...local, target: "vdb" }] }),
@@ -200,9 +228,18 @@ function twoDisks(availableBytes: number, fileSystem = "254:0"): Partial<MoveFac
   };
 }
 
-function withOtherMigration(bytes: number, fileSystem: string): Partial<MoveFacts> {
+function returning(reasonsToKeep: readonly string[]): Partial<MoveFacts> {
+  const leftover = { id: "left", bytes: 4 * gib, reasonsToKeep };
+  return { ...diskCopied({ leftover, room: room({ hasFile: true, availableBytes: 0 }) }), disks: [proof(different)] };
+}
+
+function withCheckpoints(place: LocalDisk["to"]): Partial<MoveFacts> {
+  return { ...diskCopied({ to: place }), vm: vm({ disks: [{ ...local, format: "qcow2" }], hasCheckpoints: true }) };
+}
+
+function withOtherMigration(bytes: number, fileSystem: string, other = "/var/lib/db1.img"): Partial<MoveFacts> {
   const change = diskCopied();
-  const arriving = [{ vmName: "db1", path: "/var/lib/db1.img", fileSystem, bytes }];
+  const arriving = [{ vmName: "db1", path: other, fileSystem, bytes }];
   return { ...change, storage: { copy: "full", disks: change.storage?.disks ?? [], arriving } };
 }
 
@@ -234,7 +271,7 @@ export function diskCopied(change: Partial<LocalDisk> = {}, how: StorageCopy = "
     storage: {
       copy: how,
       arriving: [],
-      disks: [{ target: "vda", path, size, room: room(), users: noUsers, existing: targetImage(), ...change }],
+      disks: [{ target: "vda", path, to, size, room: room(), users: noUsers, existing: targetImage(), ...change }],
     },
   };
 }

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { acceptBlocks } from "../accepted.ts";
 import { diskCopied, layout, storageCases, targetImage } from "../cases/storage.fixture.ts";
 import { checkMove } from "../checks.ts";
-import { diskCopiesOf } from "./disk-copy.ts";
-import { facts, proof } from "../facts.fixture.ts";
+import { diskCopiesOf, renamesWithCopies } from "./disk-copy.ts";
+import { disk, facts, proof, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { TargetImage } from "./storage-facts.ts";
+import type { LocalDisk, TargetImage } from "./storage-facts.ts";
 
 const blocked = storageCases().filter(([rule, , , worst]) => rule === "disk-shared" && worst === "block");
 
@@ -25,6 +25,31 @@ describe("a disk that other VMs may use", () => {
     const missing = checkMove(plain).find(({ rule, severity }) => rule === "disk-reachable" && severity === "block");
     expect(missing?.fix).toContain("put /var/lib/vm.img on storage that h2 shares");
     expect(missing?.fix).not.toContain("--copy-storage");
+  });
+});
+
+describe("the definitions on the target", () => {
+  const own = { kind: "file", path: "/var/lib/vm.img" } as const;
+  const base = { kind: "file", path: "/var/lib/base.img" } as const;
+  const volume = { pool: "vg", kind: "block", path: "/dev/vg/vm", format: "raw" } as const;
+  const copyOf = (change: Partial<LocalDisk>, backingChain = [base], how: "full" | "incremental" = "full") =>
+    renamesWithCopies(
+      facts({ ...diskCopied(change, how), vm: vm({ disks: [disk({ backing: own, backingChain, format: "raw" })] }) }),
+    )?.images[0]?.copy;
+  const inGroup = (extentBytes: number | undefined): Partial<LocalDisk> => ({
+    to: volume,
+    room: known({ pool: "vg", fileSystem: "vg", availableBytes: 2 ** 40, hasFile: false, extentBytes }),
+  });
+
+  it("lose the backing files of a full copy, also if the disk keeps its path", () => {
+    expect(copyOf({})).toEqual({ format: "raw" });
+    expect([copyOf({}, []), copyOf({}, [base], "incremental")]).toEqual([undefined, undefined]);
+  });
+
+  it("limit a logical volume to the size of the disk, unless both are known to be equal", () => {
+    const sliced = { format: "raw", sliceBytes: 4 * 2 ** 30 };
+    expect([copyOf(inGroup(3 * 2 ** 20)), copyOf(inGroup(undefined))]).toEqual([sliced, sliced]);
+    expect(copyOf(inGroup(4 * 2 ** 20))).toEqual({ format: "raw" });
   });
 });
 

@@ -1,5 +1,9 @@
-import { commandLine, countText, renamedVm } from "@trunkline/model";
-import type { CheckOutcome, CheckResult, DiskCopy } from "@trunkline/model";
+import { commandLine, countText, defined, listText, renameOfImage, renamedVm, sizeText } from "@trunkline/model";
+import type { CheckOutcome, CheckResult, DiskCopy, Renames } from "@trunkline/model";
+import { failoverEnds } from "../../disk-plan/failover.ts";
+import { folderOf } from "../../disk-plan/place.ts";
+import { judgeRoom, withSizeDoubt } from "../../disk-plan/room.ts";
+import type { CopySize } from "../../disk-plan/size.ts";
 import type { MoveFacts } from "../facts.ts";
 import type { DiskRoom, LocalDisk, ImageIdentity } from "./storage-facts.ts";
 import { whyNotWritable } from "./target-image.ts";
@@ -23,26 +27,53 @@ export const copiedDisks = (facts: MoveFacts): readonly LocalDisk[] =>
  */
 export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
   copiedDisks(facts).flatMap((disk): readonly DiskCopy[] => {
-    const { target, path, targetPath, size } = disk;
+    const { target, path, to, size, offline, sourceFile } = disk;
     const { kind } = foundOnTarget(facts, target);
+    const isOther = kind === "different" || kind === "copy";
+    const isFull = facts.storage?.copy === "full";
+    const replaces = isOther && isReplaced(disk) ? disk.leftover?.id : undefined;
     // A full copy creates its file. An incremental copy needs an image that exists.
-    const mayWrite =
-      facts.storage?.copy === "full"
-        ? kind === "absent"
-        : (kind === "different" || kind === "copy") && whyNotWritable(disk.existing).length === 0;
+    const isNew = isFull && (kind === "absent" || replaces !== undefined);
+    const mayWrite = isFull ? isNew : isOther && whyNotWritable(disk.existing).length === 0;
     if (!size.known || !mayWrite || whyShared(facts, disk)?.severity === "block") return [];
+    const { capacityBytes, allocatedBytes } = size.value;
     const format = facts.vm.disks.find((one) => one.target === target)?.format;
-    return [
-      {
-        target,
-        path,
-        ...(targetPath === undefined ? {} : { targetPath }),
-        ...size.value,
-        format,
-        ...(kind === "absent" ? { isNewOnTarget: true } : {}),
-      },
-    ];
+    const targetPath = to.path === path ? undefined : to.path;
+    const optional = defined({ targetPath, offline, sourceFile, replaces, isNewOnTarget: isNew || undefined });
+    return [{ target, path, capacityBytes, allocatedBytes, format, to, ...optional }];
   });
+
+const isReplaced = ({ leftover }: LocalDisk): boolean => leftover?.reasonsToKeep.length === 0;
+
+/** False for an incremental copy, and for a file that is copied byte for byte. */
+export const getsNewImage = ({ storage }: MoveFacts, { offline }: LocalDisk): boolean =>
+  storage?.copy === "full" && offline?.method !== "file";
+
+/** Returns all changes of the VM's definitions: the other names, and how each copy differs from its old image. */
+export function renamesWithCopies(facts: MoveFacts): Renames | undefined {
+  const { vm, renames } = facts;
+  const changed = copiedDisks(facts).flatMap((disk): Renames["images"] => {
+    const { target, to, slice, size, room } = disk;
+    const own = vm.disks.find((one) => one.target === target);
+    if (own === undefined || !size.known || !getsNewImage(facts, disk)) return [];
+    const { capacityBytes } = size.value;
+    const extentBytes = room.known ? room.value?.extentBytes : undefined;
+    // QEMU copies only between equal sizes, and the guest must not see the former content of the rest.
+    const isLarger = to.kind === "block" && (extentBytes === undefined || capacityBytes % extentBytes !== 0);
+    const isPlain = !isLarger && slice === undefined && (own.backingChain ?? []).length === 0;
+    const renamed = renameOfImage(own.backing, renames);
+    if (renamed === undefined && isPlain && to.format === own.format) return [];
+    const copy = { format: to.format, ...(isLarger ? { sliceBytes: capacityBytes } : {}) };
+    return [{ ...(renamed ?? { from: own.backing, to: own.backing, path: to.path }), copy }];
+  });
+  if (changed.length === 0) return renames;
+  const others = (renames?.images ?? []).filter(({ path }) => changed.every((copy) => copy.path !== path));
+  const aliases = (renames?.images ?? []).flatMap((image) => {
+    const copied = changed.find(({ path, from }) => path === image.path && from !== image.from);
+    return copied === undefined ? [] : [{ ...image, copy: copied.copy }];
+  });
+  return { networks: renames?.networks ?? [], images: [...changed, ...aliases, ...others] };
+}
 
 /**
  * Checks that no copied disk is shared with other VMs. After a copy, each VM would write to its own disk and miss the
@@ -84,19 +115,24 @@ function whyShared(
 export function disksCopied(facts: MoveFacts): readonly CheckResult[] {
   return copiedDisks(facts)
     .filter((disk) => whyShared(facts, disk)?.severity !== "block")
-    .map((disk) => ({
-      rule: "disk-copy",
-      subject: `${facts.vm.name}/${disk.target}`,
-      ...verdictOn(facts, disk),
-    }));
+    .flatMap((disk): readonly CheckResult[] => [
+      { rule: "disk-copy", subject: `${facts.vm.name}/${disk.target}`, ...verdictOn(facts, disk) },
+      ...(disk.leavesSharedStorage === true ? [failoverEnds(facts.vm.name, disk.target, facts.target)] : []),
+    ]);
 }
 
 const block = (message: string, fix: string): CheckOutcome => ({ severity: "block", message, fix });
 
 function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
   const { target, source, vm } = facts;
-  const { targetPath: path = disk.path, size, room } = disk;
+  const { to, size, room } = disk;
+  const { path } = to;
   const found = foundOnTarget(facts, disk.target);
+  if (to.kind === "block" && room.known && room.value?.hasFile === true)
+    return block(
+      `${target} already has another logical volume ${path}, which the copy would overwrite`,
+      `find out who needs it, or choose another place with --storage; on ${target}: ${commandLine`lvs ${path}`}`,
+    );
   if (found.kind === "unknown")
     return block(
       `it is unknown whether ${path} on ${target} is the file that ${vm.name} is using: ${found.why}. The copy would overwrite it`,
@@ -121,51 +157,68 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): CheckOutcome {
       `${disk.target} is a volume of the storage pool ${backing.pool}, but on ${target} its folder ${folder} belongs to the pool ${room.value.pool}`,
       `give the pool the same name and folder on both hosts; on ${target}: virsh pool-list`,
     );
-  return (
-    placeFor(facts, disk, found, room.value) ?? withHoles(facts, disk, roomIn(facts, disk.path, size.value, room.value))
-  );
+  const fits = withSizeDoubt(roomIn(facts, disk, size.value, room.value), size.value.doubt);
+  return placeFor(facts, disk, found, room.value) ?? withHoles(facts, size.value, fits);
 }
 
 /** Smaller holes are the normal slack of a qcow2 image. */
 const notableHoleBytes = 256 * 2 ** 20;
 
-function withHoles({ vm, source }: MoveFacts, { holeBytes = 0 }: LocalDisk, verdict: CheckOutcome): CheckOutcome {
+function withHoles({ vm, source }: MoveFacts, { holeBytes = 0 }: CopySize, verdict: CheckOutcome): CheckOutcome {
   if (holeBytes < notableHoleBytes) return verdict;
   return {
     severity: verdict.severity === "block" ? "block" : "warn",
-    message: `${verdict.message}. The copy takes ${gib(holeBytes)} more than the file on ${source}, because QEMU also copies the empty clusters of an image with preallocated metadata`,
+    message: `${verdict.message}. The copy takes ${sizeText(holeBytes)} more than the file on ${source}, because QEMU also copies the empty clusters of an image with preallocated metadata`,
     fix: verdict.fix ?? `to keep the image thin, move ${vm.name} while it is off`,
   };
 }
 
-/** A full copy of a running VM's disk needs a new image, which libvirt creates without encryption. */
-export function encryptedDisksCopied(facts: MoveFacts): readonly CheckResult[] {
-  const { vm, storage } = facts;
-  if (storage?.copy !== "full") return [];
+/** A new image has no encryption, and QEMU carries checkpoints only from qcow2 to qcow2, and only while the VM runs. */
+export function lostInNewImages(facts: MoveFacts): readonly CheckResult[] {
+  const { vm } = facts;
+  const keepFile = `migrate ${vm.name} while it is off, with --allow-offline and into a folder, which copies the whole file`;
   return copiedDisks(facts)
-    .filter(({ target }) => vm.disks.some((disk) => disk.target === target && disk.isEncrypted === true))
-    .map(({ target, path }) => ({
-      rule: "disk-encrypted",
-      subject: `${vm.name}/${target}`,
-      ...block(
-        `${path} is encrypted, and cannot be copied while ${vm.name} runs`,
-        `shut ${vm.name} down, and migrate it with --allow-offline --copy-storage full, which copies the encrypted file`,
-      ),
-    }));
+    .filter((disk) => getsNewImage(facts, disk))
+    .flatMap(({ target, path, to, offline }): readonly CheckResult[] => {
+      const own = vm.disks.find((disk) => disk.target === target);
+      const subject = `${vm.name}/${target}`;
+      if (own?.isEncrypted === true)
+        return [
+          { rule: "disk-encrypted", subject, ...block(`${path} is encrypted, and its copy would not be`, keepFile) },
+        ];
+      if (vm.hasCheckpoints !== true || own?.format === "raw" || (to.format !== "raw" && offline === undefined))
+        return [];
+      const message = `${to.path} cannot get the changes since the checkpoints of ${vm.name}, so the next backup must be a full one`;
+      const fix = "choose a folder with --storage, or accept this check and make a full backup afterwards";
+      return [{ rule: "disk-checkpoints", subject, ...block(message, fix) }];
+    });
 }
 
-/** Blocks a full copy into a file that exists, and an incremental copy without a fitting image that nothing needs. */
+/**
+ * Blocks a full copy into a file that exists or that another copy creates, and an incremental copy without a fitting
+ * image that nothing needs.
+ */
 function placeFor(
-  { target, storage }: MoveFacts,
-  { path: sourcePath, targetPath: path = sourcePath, existing }: LocalDisk,
+  { vm, target, storage }: MoveFacts,
+  disk: LocalDisk,
   found: ImageIdentity,
   { hasFile }: DiskRoom,
 ): CheckOutcome | undefined {
-  const isThere = found.kind !== "absent" || hasFile;
-  if (storage?.copy === "full" && isThere)
+  const { to, existing, leftover } = disk;
+  const { path } = to;
+  const rival = storage?.arriving.find((other) => other.path === path);
+  if (rival !== undefined)
     return block(
-      `${target} already has another file ${path}, which the copy would overwrite`,
-      `if an earlier move left this file, trunkline disk leftovers lists it, and deletes it with --remove. Otherwise find out who needs it, or choose another target; on ${target}: ${commandLine`qemu-img info -U ${path}`}`,
+      `a disk of ${rival.vmName} is being copied to the same path ${path} on ${target}`,
+      "choose another place with --storage",
+    );
+  const isThere = found.kind !== "absent" || hasFile;
+  if (storage?.copy === "full" && isThere && !(isReplaced(disk) && found.kind !== "absent"))
+    return block(
+      leftover === undefined || isReplaced(disk)
+        ? `${target} already has another file ${path}, which the copy would overwrite`
+        : `${target} still has the file ${path} that ${vm.name} left there, and the copy must not replace it: ${leftover.reasonsToKeep.join("; ")}`,
+      `find out who needs it, or choose another place with --storage; on ${target}: ${commandLine`qemu-img info -U ${path}`}`,
     );
   if (storage?.copy !== "incremental") return undefined;
   if (found.kind === "absent")
@@ -181,43 +234,37 @@ function placeFor(
   );
 }
 
-type Size = Extract<LocalDisk["size"], { known: true }>["value"];
+/** Returns the room that a copy takes at first. A logical volume counts with its full size. */
+export const neededBytesOf = ({ to }: Pick<LocalDisk, "to">, size: CopySize): number =>
+  to.kind === "block" ? size.capacityBytes : size.allocatedBytes;
 
 /**
  * All disks for one file system must fit together: the disks of this VM, and the rest of those that other moves copy
  * there.
  */
-function roomIn(
-  facts: MoveFacts,
-  path: string,
-  size: Size,
-  { pool, fileSystem, availableBytes }: DiskRoom,
-): CheckOutcome {
-  const { target, source, storage } = facts;
-  const others = copiedDisks(facts).flatMap((disk) => {
-    const isThere = disk.path !== path && disk.room.known && disk.room.value?.fileSystem === fileSystem;
-    return isThere && disk.size.known ? [disk.size.value] : [];
+function roomIn(facts: MoveFacts, disk: LocalDisk, size: CopySize, room: DiskRoom): CheckOutcome {
+  const { vm, target, storage } = facts;
+  const others = copiedDisks(facts).flatMap((other) => {
+    const isThere = other !== disk && other.room.known && other.room.value?.fileSystem === room.fileSystem;
+    return isThere && other.size.known ? [{ ...other, size: other.size.value }] : [];
   });
-  const arriving = (storage?.arriving ?? []).filter((disk) => disk.fileSystem === fileSystem);
-  const arrivingBytes = sumOf(arriving, ({ bytes }) => bytes);
-  const neededBytes = sumOf([size, ...others], ({ allocatedBytes }) => allocatedBytes) + arrivingBytes;
-  const fullBytes = sumOf([size, ...others], ({ capacityBytes }) => capacityBytes) + arrivingBytes;
-  const usage = `${gib(size.allocatedBytes)} of its ${gib(size.capacityBytes)}`;
+  const arriving = (storage?.arriving ?? []).filter(({ fileSystem }) => fileSystem === room.fileSystem);
+  const freedBytes = sumOf([disk, ...others], ({ leftover }) => leftover?.bytes ?? 0);
+  const takenBytes = sumOf(others, (other) => neededBytesOf(other, other.size)) + sumOf(arriving, ({ bytes }) => bytes);
+  const outcome = judgeRoom(target, room.pool, {
+    neededBytes: neededBytesOf(disk, size),
+    fullBytes: size.capacityBytes,
+    availableBytes: Math.max(0, room.availableBytes + freedBytes - takenBytes),
+    promisedBytes: sumOf(others, (other) => other.size.capacityBytes - neededBytesOf(other, other.size)),
+  });
   const companions = [
-    ...(others.length === 0 ? [] : [`${countText(others.length, "other disk")} of ${facts.vm.name}`]),
+    ...(others.length === 0 ? [] : [`${countText(others.length, "other disk")} of ${vm.name}`]),
     ...new Set(arriving.map(({ vmName }) => `the disks of ${vmName}`)),
   ];
-  const together =
-    companions.length === 0 ? "" : `; together with ${companions.join(" and ")}, ${gib(neededBytes)} are needed`;
-  if (availableBytes < neededBytes)
-    return block(
-      `${path} uses ${usage}${together}, but the pool ${pool} on ${target} has only ${gib(availableBytes)} free`,
-      `free space on ${target}: ${commandLine`virsh vol-list ${pool} --details`}`,
-    );
-  const message = `${path} (${usage}) is copied into the pool ${pool} on ${target}`;
-  if (availableBytes < fullBytes)
-    return { severity: "warn", message: `${message}, which is too small if the disk fills up` };
-  return { severity: "pass", message: `${message}; the file on ${source} stays where it is` };
+  const action = outcome.severity === "block" ? "does not fit on" : "is copied to";
+  const beside = companions.length === 0 ? "" : ` beside ${listText(companions)}`;
+  const replaced = isReplaced(disk) ? `. The unused file that ${vm.name} left there is deleted first` : "";
+  return { ...outcome, message: `${disk.path} ${action} ${target}${beside}: ${outcome.message}${replaced}` };
 }
 
 const sumOf = <T>(items: readonly T[], value: (item: T) => number): number =>
@@ -229,6 +276,3 @@ const sumOf = <T>(items: readonly T[], value: (item: T) => number): number =>
  */
 export const howToCompare = (path: string): string =>
   `on both hosts: ${commandLine`findmnt -T ${folderOf(path)}`}; ${commandLine`stat -Lc ${"%i %s"} ${path}`}`;
-
-const folderOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf("/")));
-const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(2)} GiB`;

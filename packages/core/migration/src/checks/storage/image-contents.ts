@@ -28,14 +28,13 @@ export function backingFilesTravel(facts: MoveFacts): readonly CheckResult[] {
   });
 }
 
-/** The copy of a running VM's disk has none of the snapshots in the image, also not those made with `qemu-img`. */
+/** Only the copy of a whole file has the snapshots in the image, also those made with `qemu-img`. */
 export function unlistedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[] {
-  if (isOff(facts)) return [];
   const { vm, source, target, images, snapshots } = facts;
   const listed = snapshots?.known === true ? snapshots.value.found.map(({ name }) => name) : [];
-  return copiedDisks(facts).flatMap(({ target: disk, path }): readonly CheckResult[] => {
+  return copiedDisks(facts).flatMap(({ target: disk, path, offline }): readonly CheckResult[] => {
     const image = images?.get(disk);
-    if (image === undefined) return [];
+    if (image === undefined || offline?.method === "file") return [];
     const about = { rule: "snapshots", subject: `${vm.name}/${disk}` } as const;
     const list = `on ${source}: ${commandLine`qemu-img snapshot -U -l ${path}`}`;
     if (!image.known) {
@@ -45,7 +44,7 @@ export function unlistedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[
     const lost = image.value.snapshots.filter((name) => !listed.includes(name));
     if (lost.length === 0) return [];
     const message = `${path} contains ${countText(lost.length, "snapshot")} that libvirt does not list and the copy on ${target} would lack: ${lost.join(", ")}`;
-    const fix = `move ${vm.name} while it is off, which copies the whole image; ${list}`;
+    const fix = `move ${vm.name} while it is off and into a folder, which copies the whole image; ${list}`;
     return [{ ...about, severity: "block", message, fix }];
   });
 }

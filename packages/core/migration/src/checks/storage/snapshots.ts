@@ -69,24 +69,19 @@ function shortList(items: readonly string[]): string {
 export function lostSnapshots(facts: MoveFacts): readonly LostSnapshot[] {
   const { snapshots } = facts;
   if (snapshots?.known !== true) return [];
-  const copied = new Set(copiedDisks(facts).map(({ target }) => target));
   const lost = new Map<string, LostSnapshot>();
   for (const snapshot of snapshots.value.found) {
-    const why =
-      whyLost(snapshot, copied, facts) ?? (lost.has(snapshot.parent ?? "") ? "its parent is lost" : undefined);
+    const why = whyLost(snapshot, facts) ?? (lost.has(snapshot.parent ?? "") ? "its parent is lost" : undefined);
     if (why !== undefined) lost.set(snapshot.name, { name: snapshot.name, why });
   }
   return [...lost.values()];
 }
 
-function whyLost(
-  { disks, isExternal, files }: VmSnapshot,
-  copied: ReadonlySet<string>,
-  { snapshots, sourceState, target }: MoveFacts,
-): string | undefined {
-  // The images of a VM that is off are copied with their internal snapshots.
-  const isWhole = sourceState.kind === "present" && sourceState.power === "shutoff" && !isExternal;
-  const disk = isWhole ? undefined : disks.find((one) => copied.has(one));
+function whyLost({ disks, isExternal, files }: VmSnapshot, facts: MoveFacts): string | undefined {
+  const { snapshots, target } = facts;
+  // The copy of a whole file has its internal snapshots.
+  const losing = copiedDisks(facts).filter(({ offline }) => isExternal || offline?.method !== "file");
+  const disk = disks.find((one) => losing.some((copy) => copy.target === one));
   if (disk !== undefined)
     return isExternal
       ? `the copy of ${disk} becomes one file without the images of the snapshot`

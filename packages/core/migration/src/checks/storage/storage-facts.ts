@@ -1,4 +1,5 @@
-import type { StorageCopy } from "@trunkline/model";
+import type { DiskCopy, DiskPlace, OfflineCopy, StorageCopy } from "@trunkline/model";
+import type { CopySize } from "../../disk-plan/size.ts";
 import type { Known } from "../known.ts";
 
 /**
@@ -31,7 +32,7 @@ export interface LayerProof {
 
 export interface StorageFacts {
   readonly copy: StorageCopy;
-  /** The disks that are files and that the guest may write to. */
+  /** The writable disks that are files, and the devices that have a place on the target. */
   readonly disks: readonly LocalDisk[];
   readonly arriving: readonly ArrivingDisk[];
 }
@@ -45,10 +46,13 @@ export interface ArrivingDisk {
 
 export interface DiskRoom {
   readonly pool: string;
-  /** ID of the file system. Storage pools with the same ID share their free space. */
+  /** ID of the file system, volume group or thin pool. Storage pools with the same ID share their free space. */
   readonly fileSystem: string;
+  /** Free space without the reserve. */
   readonly availableBytes: number;
   readonly hasFile: boolean;
+  /** Only in a volume group: the size of a new volume is a multiple of this. Absent: unknown. */
+  readonly extentBytes?: number | undefined;
 }
 
 export interface DiskUsers {
@@ -100,12 +104,25 @@ export interface LocalDisk {
   readonly existing?: TargetImage | undefined;
   readonly target: string;
   readonly path: string;
-  /** Absent: the same as on the source. */
-  readonly targetPath?: string | undefined;
+  readonly to: DiskPlace;
+  /** Part of the old file or device that contains the image. Absent: all of it. */
+  readonly slice?: OfflineCopy["slice"];
+  /** Only if the VM is off. */
+  readonly offline?: OfflineCopy | undefined;
+  readonly sourceFile?: DiskCopy["sourceFile"];
   readonly users: DiskUsers;
-  readonly size: Known<{ readonly capacityBytes: number; readonly allocatedBytes: number }>;
-  /** Part of `size.allocatedBytes` that takes no room on the source, but is written on the target. Absent: none. */
-  readonly holeBytes?: number;
+  readonly size: Known<CopySize>;
   /** Free space on the target. null: no storage pool of the target contains the folder. */
   readonly room: Known<DiskRoom | null>;
+  /** Set if the new place has a file that this VM has left there. */
+  readonly leftover?: OwnLeftover | undefined;
+  /** Other hosts reach the old image, but not the new one. */
+  readonly leavesSharedStorage?: boolean;
+}
+
+export interface OwnLeftover {
+  readonly id: string;
+  readonly bytes: number;
+  /** An empty list is the proof that the copy may replace the file. */
+  readonly reasonsToKeep: readonly string[];
 }

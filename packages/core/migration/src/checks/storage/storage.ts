@@ -180,13 +180,14 @@ function backingText(backing: DiskBacking): string {
 
 function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = false): string {
   if (kind === "volume")
-    return `let the storage pool of ${what} on ${target} use the same storage as on the VM's host${mayCopy ? ", or copy a volume that is a file with the migration: --copy-storage full" : ""}`;
+    return `let the storage pool of ${what} on ${target} use the same storage as on the VM's host${mayCopy ? ", or copy a file or logical volume with the migration: --copy-storage full" : ""}`;
   if (what.startsWith("rbd:"))
     return `on ${target}: check the route to Ceph's monitors and OSDs, the key in libvirt's secret (virsh secret-list), and /etc/ceph/ceph.conf if the disk names no monitors`;
   if (kind === "network")
     return `check the storage network, the client configuration and the SAN's access list for ${target}: ${commandLine`qemu-img info -U ${what}`}`;
-  if (kind === "block") return `put ${what} on storage that ${target} shares; devices of the host are not copied`;
   const shared = `put ${what} on storage that ${target} shares`;
+  if (kind === "block" && mayCopy)
+    return `${shared}, or copy it with the migration: --copy-storage full for a logical volume, --storage POOL for any device`;
   return mayCopy ? `${shared}, or copy the disk with the migration: --copy-storage full` : shared;
 }
 

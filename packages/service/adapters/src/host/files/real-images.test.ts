@@ -80,3 +80,20 @@ it.concurrent.for(["tcp", "unix"])(
     await expect.poll(stalled.answers).toEqual(known(true));
   },
 );
+
+it("the mapped data includes compressed backing files and preallocated clusters, and a damaged chain is unknown", async () => {
+  const mib = 2 ** 20;
+  const script = `qemu-img create -q -f qcow2 cloud 64M; qemu-io -c "write -q -c -P 1 0 8M" cloud
+    qemu-img create -q -f qcow2 -F qcow2 -b cloud clone; qemu-io -c "write -q 7M 2M" clone
+    qemu-img create -q -f qcow2 -o preallocation=metadata,cluster_size=2M large 8G`;
+  execFileSync("sh", ["-ec", script], { cwd: folder });
+  const mapped = async (name: string) =>
+    await files.mappedData(
+      { from: { kind: "file", path: join(folder, name), format: "qcow2" }, method: "convert" },
+      never,
+    );
+  expect(await mapped("clone")).toEqual(known({ bytes: 9 * mib, ownBytes: 2 * mib, holeBytes: 0 }));
+  expect(await mapped("large")).toMatchObject(known({ bytes: 8_192 * mib }));
+  rmSync(join(folder, "cloud"));
+  expect(await mapped("clone")).toMatchObject({ known: false, why: expect.stringContaining("cloud") as string });
+});

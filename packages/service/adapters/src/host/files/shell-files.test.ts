@@ -20,10 +20,31 @@ it("a qemu-img that fails without a message does not prove that the image can be
   expect(opened).toMatchObject({ known: false, why: expect.stringContaining("137") });
 });
 
-it("the mapped share of a qcow2 image comes from its clusters", async () => {
-  const stdout = JSON.stringify({ "total-clusters": 1_000, "allocated-clusters": 250 }, undefined, 4);
-  expect(await shellFiles(answering({ stdout })).mappedShare("/vms/web1.qcow2", never)).toEqual(known(0.25));
-  expect(await shellFiles(answering({ status: 1 })).mappedShare("/vms/a", never)).toMatchObject({ known: false });
+it("LVM's report gives groups, thin pools and thin volumes", async () => {
+  const stdout = `  empty,u1,400,400,4
+  vg,u2,800,100,4
+volumes
+  vg,data,/dev/mapper/vg-data,400,twi-aotz--,,25.00
+  vg,idle,/dev/mapper/vg-idle,200,twi---t---,,
+  vg,web-1,/dev/mapper/vg-web--1,1000,Vwi-aotz--,data,10.00
+  vg,db,/dev/mapper/vg-db,100,-wi-a-----,,
+`;
+  expect(await shellStorage(answering({ stdout })).volumeGroups(never)).toMatchObject(
+    known([
+      { name: "empty", volumes: [] },
+      {
+        uuid: "u2",
+        freeBytes: 100,
+        volumes: [
+          { usedBytes: 100, isZeroing: true },
+          { usedBytes: 200, isZeroing: false },
+          { paths: ["/dev/vg/web-1", "/dev/mapper/vg-web--1"], thinPool: "data", isZeroing: undefined },
+          { usedBytes: 100, thinPool: undefined },
+        ],
+      },
+    ]),
+  );
+  expect(await shellStorage(answering({ status: 5 })).volumeGroups(never)).toMatchObject({ known: false });
 });
 
 it("a failed sync is reported, and a user without access to the file flushes all file systems", async () => {

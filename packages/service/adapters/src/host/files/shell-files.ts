@@ -10,7 +10,7 @@ import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-images.ts";
 import { identifyFiles, readInodes } from "./identify-files.ts";
 import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
-import { imageCopies } from "./image-copies.ts";
+import { imageCopies, readMappedData } from "./image-copies.ts";
 import { readImageLayout } from "./image-layout.ts";
 import { qemuUserFiles } from "./qemu-user-files.ts";
 import { shellMarkers } from "./markers.ts";
@@ -88,8 +88,7 @@ export function shellFiles(shell: HostShell): HostFiles {
         if (status === 0) return false;
         return /Failed to (?:get .* lock|lock byte)/.test(stderr) ? true : undefined;
       }),
-    mappedShare: async (path, signal) =>
-      await ask(["qemu-img", "check", "-U", "--output=json", path], signal, ({ stdout }) => mappedShareIn(stdout)),
+    mappedData: async (source, signal) => await readMappedData(shell, source, signal),
     flush: async (path, signal) =>
       await unknownOnError<true>(async () => {
         const own = await runAllowed(shell, flushCommand(path), signal, limits.flushImageMs);
@@ -137,10 +136,4 @@ async function tryOpen(
     if (!(await runsCommands(shell, sharedLimits.shellMs, signal))) return unknown(messageOf(error));
     return known(`no answer within ${sharedLimits.shellMs} ms`);
   }
-}
-
-function mappedShareIn(text: string): number | undefined {
-  const countOf = (name: string): number => Number(new RegExp(`"${name}": (\\d+)`).exec(text)?.[1] ?? Number.NaN);
-  const share = countOf("allocated-clusters") / countOf("total-clusters");
-  return Number.isFinite(share) ? share : undefined;
 }

@@ -2,6 +2,7 @@ import type { HostStorage, StorageSpace } from "@trunkline/ports";
 import { askShell, inSystemPath, knownOr, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
+import { logicalVolumes } from "./logical-volumes.ts";
 
 export const shellStorage = (shell: HostShell): HostStorage => ({
   fileSystemId: async (folder, signal) =>
@@ -10,14 +11,7 @@ export const shellStorage = (shell: HostShell): HostStorage => ({
     ),
   fileSystemSpace: async (folder, signal) =>
     await askShell(shell, ["stat", "-f", "-L", "-c", "%S %b %a", folder], signal, ({ stdout }) => spaceIn(stdout)),
-  volumeGroup: async (name, signal) =>
-    await unknownOnError(async () => {
-      const fields = ["--noheadings", "--nosuffix", "--units", "b", "-o", "vg_size,vg_free,vg_uuid"];
-      const answer = await runAllowed(shell, inSystemPath(["vgs", ...fields, name]), signal);
-      const [, size, free, uuid] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s*$/.exec(answer.stdout) ?? [];
-      const group = uuid === undefined ? undefined : { capacityBytes: Number(size), freeBytes: Number(free), uuid };
-      return knownOr(group, answer);
-    }),
+  ...logicalVolumes(shell),
   deviceBytes: async (path, signal) =>
     await askShell(shell, ["lsblk", "-bdno", "SIZE", path], signal, ({ stdout }) =>
       /^\d+$/.test(stdout.trim()) ? Number(stdout) : undefined,

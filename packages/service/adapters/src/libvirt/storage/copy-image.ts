@@ -5,7 +5,10 @@
 import { finished } from "node:stream/promises";
 import { attribute, find, parseXml, textOf } from "@trunkline/libvirt";
 import type { ProcedureResult } from "@trunkline/libvirt";
+import type { PartTimes } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
+import type { RelayedImage } from "@trunkline/ports";
+import { systemClock } from "../../system/system-clock.ts";
 import { hostError } from "../errors.ts";
 import type { DefinitionEnd } from "../move-definition.ts";
 import { refreshPool } from "./refresh-pool.ts";
@@ -27,16 +30,31 @@ type Volume = ProcedureResult<"storageVolLookupByPath">["volume"];
 export async function copyImage(
   source: DefinitionEnd,
   target: DefinitionEnd,
-  path: string,
+  order: RelayedImage,
   signal: AbortSignal,
-  targetPath = path,
 ): Promise<ImageVersion> {
+  const { path, targetPath } = order;
   const before = await inspectImage(source, path, signal);
   if (before.hasBacking)
     throw new TrunklineError("host.failed", `${path} is layered on another image, so it cannot be copied alone`);
   const to = await inspectImage(target, targetPath, signal);
-  await copyParts(source, before, target, to, signal);
+  await copyParts(source, before, target, to, order, signal);
   return before;
+}
+
+/** Times a read without data and one of a whole part, after a first read has opened TCP's window. */
+export async function timeImageCopy(source: DefinitionEnd, path: string, signal: AbortSignal): Promise<PartTimes> {
+  const { volume, fileBytes } = await inspectImage(source, path, signal);
+  const timed = async (bytes: number): Promise<number> => {
+    const beganMs = systemClock.nowMs();
+    await read(source, volume, { offset: 0, bytes, flags: 0 }, signal);
+    return systemClock.nowMs() - beganMs;
+  };
+  const { partBytes } = limits;
+  const bytes = Math.min(partBytes, fileBytes);
+  await timed(bytes);
+  const dataMs = await timed(bytes);
+  return { partBytes, dataMs, emptyMs: await timed(1) };
 }
 
 /** @throws host.failed if the image has another version; host.unreachable. */
@@ -91,6 +109,7 @@ async function copyParts(
   { volume, fileBytes }: ImageState,
   target: DefinitionEnd,
   to: ImageState,
+  { rateBps = Infinity, onProgress }: RelayedImage,
   signal: AbortSignal,
 ): Promise<void> {
   const zeros = Buffer.alloc(limits.partBytes);
@@ -100,20 +119,25 @@ async function copyParts(
     offset < ownBytes || offset + part.length >= fileBytes || !part.equals(zeros.subarray(0, part.length));
   for (let offset = 0; offset < fileBytes; offset += limits.partBytes) {
     signal.throwIfAborted();
-    const part = await read(source, volume, offset, Math.min(limits.partBytes, fileBytes - offset), signal);
-    if (isNeeded(offset, part)) await write(target, to.volume, offset, part, signal);
+    onProgress(offset / fileBytes);
+    const beganMs = systemClock.nowMs();
+    const bytes = Math.min(limits.partBytes, fileBytes - offset);
+    const part = await read(source, volume, { offset, bytes, flags: sparseStream }, signal);
+    if (!isNeeded(offset, part)) continue;
+    await write(target, to.volume, offset, part, signal);
+    const earlyMs = beganMs + (8_000 * bytes) / rateBps - systemClock.nowMs();
+    if (earlyMs > 0) await systemClock.sleep(earlyMs, signal);
   }
 }
 
 async function read(
   { host, connection }: DefinitionEnd,
   volume: Volume,
-  offset: number,
-  bytes: number,
+  { offset, bytes, flags }: { readonly offset: number; readonly bytes: number; readonly flags: number },
   signal: AbortSignal,
 ): Promise<Buffer> {
   try {
-    const args = { volume, offset: BigInt(offset), bytes: BigInt(bytes), flags: sparseStream };
+    const args = { volume, offset: BigInt(offset), bytes: BigInt(bytes), flags };
     const stream = await connection.openStream("storageVolDownload", args, { signal });
     const received: Buffer[] = [];
     stream.on("data", (piece: Buffer) => received.push(piece));

@@ -26,6 +26,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { NetworkBacking, VmId } from "@trunkline/model";
 import type { DiskCopyOrder, DiskFlushes, DiskImageRef, DiskPlaces, StoredDiskChange } from "@trunkline/ports";
 import { powerOf } from "../domain-state.ts";
+import { sliceOfSize } from "../renamed-xml.ts";
 import { resolveSource } from "./images-in-use.ts";
 import { askMonitor } from "../monitor.ts";
 import type { Ask } from "../monitor.ts";
@@ -49,10 +50,7 @@ export const targetXml = (order: NewImage): string => buildXml(targetDisk(order)
 type NewImage = Pick<DiskCopyOrder, "to" | "capacityBytes">;
 
 function targetDisk({ to, capacityBytes }: NewImage, settings: readonly XmlElement[] = []): XmlElement {
-  const slices =
-    to.kind === "block" && to.format === "raw"
-      ? [element("slices", {}, [element("slice", { type: "storage", offset: 0, size: capacityBytes })])]
-      : [];
+  const slices = to.kind === "block" && to.format === "raw" ? [sliceOfSize(capacityBytes)] : [];
   return element("disk", { type: to.kind, device: "disk" }, [
     element("driver", { name: "qemu", type: to.format }),
     to.ceph === undefined

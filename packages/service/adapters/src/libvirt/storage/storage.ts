@@ -90,9 +90,9 @@ export async function roomFor(
     const before = await connection.call("storagePoolGetInfo", { pool }, { signal });
     if (before.state !== storagePoolState.running) return undefined;
     await refreshPool(connection, pool, signal);
-    const { availableBytes } = await connection.call("storagePoolGetInfo", { pool }, { signal });
+    const { capacityBytes, availableBytes } = await connection.call("storagePoolGetInfo", { pool }, { signal });
     const volume = await volumeAt(connection, path, signal);
-    const room = { pool: pool.name, availableBytes: Number(availableBytes) };
+    const room = { pool: pool.name, capacityBytes: Number(capacityBytes), availableBytes: Number(availableBytes) };
     if (volume === undefined) return { ...room, hasFile: false };
     const size = await connection.call("storageVolGetInfo", { volume }, { signal });
     const file = { capacityBytes: Number(size.capacityBytes), allocatedBytes: Number(size.allocationBytes) };

@@ -29,12 +29,13 @@ const world = {
   }),
   hypervisor: () => ({
     describeVm: async () => await Promise.resolve(describe("app1")),
+    domainState: async () => await Promise.resolve({ kind: "present", power: "shutoff" }),
     diskSizes: async (_vm: string, disks: readonly string[]) =>
       await Promise.resolve(
         disks.map((target) => ({ target, capacityBytes: 900, allocatedBytes: 100, belowBytes: 0 })),
       ),
     roomFor: async (path: string) => {
-      const room = { pool: "images", availableBytes: 500 };
+      const room = { pool: "images", capacityBytes: 1_000, availableBytes: 550 };
       const file = { capacityBytes: 900, allocatedBytes: 30 };
       return await Promise.resolve(
         path.includes("db1") ? { ...room, hasFile: true, file } : { ...room, hasFile: false },
@@ -53,12 +54,13 @@ it("the disk check includes the space that other migrations and disk moves to th
     { ...move, vm: app, vmName: "elsewhere", target: hostName("h3") },
     { ...move, vm: app, vmName: "shared", copyStorage: undefined },
   ] as unknown as readonly MoveRequest[];
-  const plan = { to: { kind: "file", path: "/vms/mail.qcow2" }, allocatedBytes: 200 };
+  const plan = { to: { kind: "file", path: "/vms/mail.qcow2" }, capacityBytes: 900, allocatedBytes: 200 };
   const diskMoves = ["h2", "h3"].map(
     (host) => ({ request: { host, vm: app, vmName: "mail", plan } }) as JournalDiskMove,
   );
   const records = { leftovers: async () => [], unfinishedMoves: async () => diskMoves };
-  const question = { copy: "full", vm: describe("web1"), source: move.source, target: move.target, alongside } as const;
+  const summary = { id: describe("web1").id, host: move.source, power: "shutoff", persistent: true } as const;
+  const question = { copy: "full", vm: describe("web1"), summary, target: move.target, alongside } as const;
   const { disks, arriving } = await inspectDisks(world, { ...question, records }, never);
   expect(disks).toMatchObject([
     { path: "/vms/web1.qcow2", room: { value: { fileSystem: "65024", availableBytes: 500 } } },

@@ -4,7 +4,7 @@ import { renamedVm } from "@trunkline/model";
 import type { HostName, Renames, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
-import { filesOf } from "../disks/local-disks.ts";
+import { imagesOf } from "../disks/planned-copies.ts";
 import { readSelinuxDenials } from "./selinux.ts";
 
 type SettingsWorld = Pick<World, "files" | "system" | "processes">;
@@ -72,7 +72,8 @@ async function imageMountsOf(
     source && world.system(source),
   ];
   if (sourceFiles === undefined || targetSystem === undefined || system === undefined) return [];
-  const files = await filesOf(sourceFiles, vm, signal);
+  const images = await imagesOf(sourceFiles, vm, signal);
+  const files = images.flatMap(({ disk, from }) => (from.kind === "file" ? { ...from, target: disk.target } : []));
   if (files.length === 0) return [];
   const paths = files.map(({ path }) => path);
   const [seen, targetBoot, config] = await Promise.all([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { MoveRequest, DomainState } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { Journal, World } from "@trunkline/ports";
 import type { MoveState } from "@trunkline/migration";
 import { mounted, filesOf } from "../../../../adapters/src/host/files/disk-host.fixture.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
@@ -15,6 +15,8 @@ const failed = (runsOn: "source" | "target" | "nowhere" | "unknown"): MoveState 
 });
 const completed: MoveState = { phase: "completed", alarm: null, note: null };
 
+const sighted = { event: { kind: "sighted", target: { kind: "present" } } };
+
 async function tidied(
   state: MoveState,
   {
@@ -26,12 +28,14 @@ async function tidied(
     fileBytes = 2,
     hasPool = true,
     user,
+    wasDefined = false,
   }: Stage = {},
 ) {
   const removed: string[] = [];
   const world = {
     inventory: { hosts: [{ name: "h1" }, { name: "h2" }] },
     clock: { deadline: () => new AbortController().signal },
+    storage: () => undefined,
     hypervisor: (host: string) => ({
       domainState: async () => await Promise.resolve(domainState),
       roomFor: async () => {
@@ -51,20 +55,30 @@ async function tidied(
       const inode = inodes[host];
       if (inode === undefined) return undefined;
       const files = new Map([["web 1.raw", { inode: Number(inode), content: "" }]]);
+      if (removed.includes(`${host} ${path}`)) files.clear();
       return filesOf({ bootId: "a", mounts: { "/var/lib/libvirt/images": mounted("ext4", "/dev/vda1", files) } });
     },
   } as unknown as World;
   const disks = [
     { target: "vda", path, capacityBytes: 2, allocatedBytes: 1, ...(isNew ? { isNewOnTarget: true } : {}) },
   ];
-  const request = { vm: "1", vmName: "web1", source: "h1", target: "h2", copyStorage: copy, plan: { disks } };
+  const request = {
+    vm: "1",
+    vmName: "web1",
+    source: "h1",
+    target: "h2",
+    copyStorage: copy,
+    plan: { disks },
+    guest: "off",
+  };
   const volumes = new Map(outcome === "unknown" ? [] : [[path, outcome] as const]);
   const left: string[] = [];
   const evidence = await cleanUpDisks(
     world,
+    { transitions: async () => (wasDefined ? [sighted] : []) } as unknown as Journal,
     request as unknown as MoveRequest,
     { state, volumes },
-    async (file) => void left.push(`${file.host} ${file.path}`),
+    async (file) => void left.push(`${file.host} ${file.path}${file.doubt === undefined ? "" : " in doubt"}`),
   );
   return { removed, left, severities: evidence.map(({ severity }) => severity), text: JSON.stringify(evidence) };
 }
@@ -81,6 +95,8 @@ interface Stage {
   readonly hasPool?: boolean;
   /** A VM on the target that uses the image. */
   readonly user?: string;
+  /** Both hosts had the definition when the move was settled. */
+  readonly wasDefined?: boolean;
 }
 
 const stayed = [{ phase: "cancelled" } as const, failed("source")];
@@ -105,6 +121,14 @@ describe("copied disks after a migration", () => {
     expect(await leftAfter({ copy: "incremental" })).toEqual([`h2 ${path}`]);
     for (const stage of [{}, { isNew: false }, { outcome: "unknown", user: "db2" }] as const)
       expect(await leftAfter(stage)).toEqual([]);
+  });
+
+  it("are listed, but never deleted, if the VM may have written to them or the target does not answer", async () => {
+    const inDoubt = { removed: [], left: [`h2 ${path} in doubt`] };
+    const silent = { outcome: "unknown", domainState: { kind: "unreachable", why: "silent" } } as const;
+    expect(await tidied(failed("nowhere"))).toMatchObject(inDoubt);
+    expect(await tidied(failed("source"), { wasDefined: true, inodes: {} })).toMatchObject(inDoubt);
+    expect(await tidied(failed("source"), silent)).toMatchObject(inDoubt);
   });
 
   it("stay on both hosts after a successful migration, and the report contains no command that removes the old disk", async () => {

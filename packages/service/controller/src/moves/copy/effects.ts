@@ -6,6 +6,7 @@ import { rateBoundOf } from "../move-history.ts";
 import type { VerificationResult, Verification } from "../verify/verification.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { copyUefiVariables } from "../../definitions/vm-files.ts";
+import type { MoveObserver } from "../../state/move-observer.ts";
 import { makeVolumes } from "./make-volumes.ts";
 import { takeOffSnapshots } from "../carried-descriptions.ts";
 import { moveStoppedVm, removeDefinition } from "../stopped-vm.ts";
@@ -27,12 +28,14 @@ export interface EffectOptions {
   readonly verification: Promise<Verification> | undefined;
   /** The VM's definition before the move; absent if another process started the move. */
   readonly before?: DefinitionBefore;
+  readonly observer?: MoveObserver;
   /** Called between Prepare and Perform, before which the guest cannot be paused. A rejection ends the move. */
   readonly awaitVerdict?: () => Promise<void>;
 }
 
 export class EffectRunner {
   readonly #awaitVerdict: EffectOptions["awaitVerdict"];
+  readonly #observer: MoveObserver | undefined;
   readonly #world: World;
   readonly #journal: Journal;
   readonly #request: MoveRequest;
@@ -49,7 +52,8 @@ export class EffectRunner {
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
 
-  constructor({ world, journal, request, verification, before, awaitVerdict }: EffectOptions) {
+  constructor({ world, journal, request, verification, before, observer, awaitVerdict }: EffectOptions) {
+    this.#observer = observer;
     this.#awaitVerdict = awaitVerdict;
     this.#world = world;
     this.#journal = journal;
@@ -85,7 +89,8 @@ export class EffectRunner {
           await this.#createFiles(signal);
           if (this.#isOff) {
             await takeOffSnapshots(this.#source, this.#before, signal);
-            return await moveStoppedVm(this.#world, this.#request, signal);
+            const controls = { observer: this.#observer, cancelled: this.cancelled.signal };
+            return await moveStoppedVm(this.#world, this.#request, controls, signal);
           }
           await this.#verification;
           this.#transfer = await this.#open(signal);
@@ -150,7 +155,8 @@ export class EffectRunner {
 
   get encryption(): ReturnType<Transfer["encryption"]> | undefined {
     const { plan } = this.#request;
-    return plan?.tls === undefined || plan.tls === "off" ? undefined : this.#transfer?.encryption();
+    if (plan?.tls === undefined || plan.tls === "off") return undefined;
+    return plan.diskRoute === "direct" ? { isEncrypted: true } : this.#transfer?.encryption();
   }
 
   get transportProblem(): string | undefined {
@@ -192,7 +198,7 @@ export class EffectRunner {
 
   async #createFiles(signal: AbortSignal): Promise<void> {
     const { vm, source, target, guest, accept } = this.#request;
-    await makeVolumes(this.#target, this.#request, this.volumes, signal);
+    await makeVolumes(this.#world, this.#request, this.#observer?.replaceLeftover, this.volumes, signal);
     if (guest === "paused" && accept?.includes("vm-files") !== true)
       await copyUefiVariables(this.#world, [source, target], vm, signal);
   }

@@ -4,27 +4,36 @@
  */
 import { TrunklineError } from "@trunkline/model";
 import type { MoveRequest } from "@trunkline/model";
-import type { Hypervisor } from "@trunkline/ports";
-import { onTarget } from "../../facts/disks/local-disks.ts";
+import type { World } from "@trunkline/ports";
+import { createImage } from "../../disks/image-files.ts";
+import { placeOfCopy } from "../../facts/disks/planned-copies.ts";
+import type { MoveObserver } from "../../state/move-observer.ts";
 
-/** Results by path. `refused`: the host did not create the image. Absent: not attempted, or no answer. */
+/** Results by path. `refused`: the host did not create the image. Absent: no answer, or another process began the move. */
 export type VolumeOutcomes = ReadonlyMap<string, "made" | "refused">;
 
-/** @throws host.failed if the file has appeared since the checks; host.unreachable. */
+/** @throws host.failed if the file has appeared since the checks; leftover.needed; host.unreachable. */
 export async function makeVolumes(
-  target: Hypervisor,
-  { copyStorage, plan }: MoveRequest,
+  world: World,
+  { target, copyStorage, plan }: MoveRequest,
+  replaceLeftover: MoveObserver["replaceLeftover"],
   outcomes: Map<string, "made" | "refused">,
   signal: AbortSignal,
 ): Promise<void> {
   if (copyStorage !== "full") return;
-  for (const { path, format, capacityBytes, isNewOnTarget } of (plan?.disks ?? []).map(onTarget)) {
-    if (isNewOnTarget !== true || format === undefined) continue;
+  const disks = (plan?.disks ?? []).filter(
+    ({ isNewOnTarget, format }) => isNewOnTarget === true && format !== undefined,
+  );
+  // Until its turn, a path may still have a file that this migration did not create.
+  for (const disk of disks) outcomes.set(placeOfCopy(disk).path, "refused");
+  for (const disk of disks) {
+    const place = placeOfCopy(disk);
+    if (disk.replaces !== undefined) await replaceLeftover?.(disk.replaces, signal);
     try {
-      await target.createVolume({ path, format, capacityBytes }, signal);
-      outcomes.set(path, "made");
+      await createImage(world, target, { ...place, capacityBytes: disk.capacityBytes }, signal);
+      outcomes.set(place.path, "made");
     } catch (error) {
-      if (error instanceof TrunklineError && error.code === "host.failed") outcomes.set(path, "refused");
+      if (!(error instanceof TrunklineError) || error.code !== "host.failed") outcomes.delete(place.path);
       throw error;
     }
   }

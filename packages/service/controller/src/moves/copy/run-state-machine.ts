@@ -8,9 +8,11 @@
 import { setMaxListeners } from "node:events";
 import { CopyCurve, CopyTracer, canGiveUp, initialState, isAtRest, isCancellable, step } from "@trunkline/migration";
 import type { MoveEvent, MovePhase, MoveState } from "@trunkline/migration";
-import type { CopyPoint, CopyTrace, TransferFigures, VmDisk } from "@trunkline/model";
+import type { CopyPoint, CopyTrace, MoveFailure, TransferFigures, VmDisk } from "@trunkline/model";
 import type { FrameHandover, HypervisorEvent } from "@trunkline/ports";
 import type { VerificationResult, Verification } from "../verify/verification.ts";
+import { DiskRoomWatch } from "../../disks/disk-room-watch.ts";
+import { placeOfCopy } from "../../facts/disks/planned-copies.ts";
 import { EffectRunner } from "./effects.ts";
 import type { EffectOptions } from "./effects.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
@@ -64,6 +66,8 @@ export interface MoveRun {
   readonly transportProblem?: string | undefined;
   readonly relayedBytes?: number | undefined;
   readonly autoCancelReason: AutoCancelReason | undefined;
+  /** Set if the move was cancelled because a storage pool of the target was nearly full. */
+  readonly roomFailure?: MoveFailure | undefined;
   /** Time from the first event to the end of Confirm, without the verification. */
   readonly moveMs: number;
   readonly phases: Readonly<Record<string, number>>;
@@ -117,7 +121,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   const askForPostCopy = (): void => {
     mailbox.put({ kind: "post-copy-requested" });
   };
-  const autoCancel: { for?: MoveRun["autoCancelReason"] } = {};
+  const autoCancel: { for?: MoveRun["autoCancelReason"]; room?: MoveFailure } = {};
   const endCopy = (why: AutoCancelReason): void => {
     const hasTargetFailed = why === "stalled" || why === "storage";
     if (hasTargetFailed && canGiveUp(state)) {
@@ -142,6 +146,13 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   void whenTimeIsUp(options, abortController.signal).then((isUp) => {
     if (isUp) endCopy("deadline");
   });
+  const watchRoom = async (): Promise<void> => {
+    const places = (request.plan?.disks ?? []).map(placeOfCopy);
+    const failure = await new DiskRoomWatch(world, request.target, places).untilFull(abortController.signal);
+    if (failure === undefined || autoCancel.for !== undefined || !isCancellable(state)) return;
+    autoCancel.room = failure;
+    onCancel();
+  };
   const sendFramesToBoth = async (): Promise<void> => {
     if (options.handover !== undefined) await sendToBothInTime(options.handover, world.clock, abortController.signal);
   };
@@ -182,8 +193,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
             mailbox.fail(error);
           },
         );
-      if (state.phase === "copying" && !isPolling && request.guest !== "off") {
+      if (state.phase === "copying" && !isPolling) {
         isPolling = true;
+        watchRoom().catch((error: unknown) => mailbox.fail(error));
+        if (request.guest === "off") continue;
         storage.watch(() => endCopy("storage"), abortController.signal).catch((error: unknown) => mailbox.fail(error));
         const mustWait = (): boolean => storage.isInDoubt;
         poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
@@ -208,6 +221,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
       transportProblem,
       relayedBytes,
       autoCancelReason: autoCancel.for,
+      roomFailure: autoCancel.room,
       moveMs: timeline.moveMs,
       phases,
     };

@@ -16,6 +16,7 @@ import { restoreCarried } from "../carried-descriptions.ts";
 import { noteDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { onLinks } from "./sent-bytes.ts";
+import { endStoppedCopies } from "./stopped-disks.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "../limits.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
@@ -82,7 +83,7 @@ export async function transferAndVerify(
       run.figures ?? figuresFromTarget(world, request, run.state),
       metered.then(async (meter) => await meter(world.clock.deadline(moveLimits.meterMs))),
       run.copy === undefined || run.state.phase !== "completed" ? {} : readArrival(),
-      cleanUpDisks(world, request, run, observer.fileLeft),
+      cleanUpDisks(world, journal, request, run, observer.fileLeft),
       restoreOnSource(world, journal, request, run.state, before),
     ]);
     const { checks, predicted, network } = (await judged.refined?.catch(() => undefined)) ?? judged;
@@ -143,11 +144,12 @@ export async function settleInterrupted(
   // Removes the hand-over first, because the source's copy may be resumed and then needs its frames.
   await world.clearHandover(request.source, request.target, request.id);
   await world.removeQueues(request.source, request.id);
+  await endStoppedCopies(world, request);
   const none = { verification: undefined, handover: undefined };
   const run = await runStateMachine({ world, journal, request, ...none, observer, ...signals, resumeFrom: state });
   // `measured` is null because these times do not belong to the move itself.
   const after = [
-    ...(await cleanUpDisks(world, request, run, observer.fileLeft)),
+    ...(await cleanUpDisks(world, journal, request, run, observer.fileLeft)),
     ...(await restoreOnSource(world, journal, request, run.state)),
   ];
   const report = { ...reportOf({ request, checks: [], predicted, run, after }), measured: null };

@@ -4,24 +4,26 @@
  */
 import { unknown, whyNeeded } from "@trunkline/migration";
 import { commandLine } from "@trunkline/model";
-import type { DiskLeftover, ImagePlace, NetworkBacking, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
+import type { DiskLeftover, ImagePlace, NetworkBacking, VmDescription, VmDisk, VmObservation } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
-import { compareImages } from "../facts/disks/disk-compare.ts";
-import { isCephImage, placeOfCephImage } from "../facts/disks/network-disks.ts";
-import { nameOf, pathOf } from "../facts/disks/disk-identity.ts";
-import { identifyFiles } from "../facts/disks/identify-files.ts";
-import { isUnchangedFile } from "../facts/disks/disk-place.ts";
-import { readFileNeeds } from "../facts/disks/disk-users.ts";
-import type { ImageSurvey } from "../facts/disks/host-images.ts";
-import { tryRead } from "../concurrency/try-read.ts";
+import { compareImages } from "./disk-compare.ts";
+import { isCephImage, placeOfCephImage } from "./network-disks.ts";
+import { nameOf, pathOf } from "./disk-identity.ts";
+import { identifyFiles } from "./identify-files.ts";
+import { isUnchangedFile } from "./disk-place.ts";
+import { readFileNeeds } from "./disk-users.ts";
+import type { ImageSurvey } from "./host-images.ts";
+import { tryRead } from "../../concurrency/try-read.ts";
 
 export interface LeftoverQuestion {
   readonly world: World;
-  readonly snapshot: Snapshot;
+  readonly vms: readonly Pick<VmObservation, "id" | "host" | "power" | "persistent" | "isLastSeen">[];
   readonly survey: ImageSurvey;
   /** Compares the files of a VM that is off, which takes long. */
   readonly readsFiles?: boolean;
+  /** A copy of the VM's present disk takes the place of the file, so the VM need not run. */
+  readonly isReplaced?: boolean;
 }
 
 export async function reasonsToKeep(
@@ -30,7 +32,8 @@ export async function reasonsToKeep(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { world, survey } = question;
-  const { host, path, ceph } = leftover;
+  const { host, path, ceph, doubt } = leftover;
+  if (doubt !== undefined) return [doubt];
   const changed = await (ceph === undefined
     ? whyOtherFile(world.files(host), leftover, signal)
     : whyOtherCephImage(world.files(host), leftover, ceph, signal));
@@ -101,13 +104,14 @@ async function whyOtherCephImage(
 }
 
 async function whyNotReplaced(
-  { world, snapshot: { vms }, readsFiles }: LeftoverQuestion,
+  { world, vms, readsFiles, isReplaced = false }: LeftoverQuestion,
   leftover: DiskLeftover,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { vm, vmName, replacedBy } = leftover;
   const place = vms.find(
-    ({ id, power, isLastSeen }) => id === vm && !isLastSeen && (power === "running" || power === "paused"),
+    ({ id, power, isLastSeen }) =>
+      id === vm && !isLastSeen && (isReplaced || power === "running" || power === "paused"),
   );
   if (place === undefined) {
     const isEqual = readsFiles === true && (await isSameContent(world, leftover, signal));
