@@ -26,6 +26,8 @@ export interface NumaCell {
   readonly pageSizesKiB: readonly number[];
   /** Memory reserved for huge pages, used and free. */
   readonly hugePagesMiB: number;
+  /** The number of reserved pages of each size that the cell supports, without ordinary pages. */
+  readonly hugePages: readonly { readonly sizeKiB: number; readonly count: number }[];
 }
 
 export interface GuestCapabilities {
@@ -72,13 +74,15 @@ function readCell(cell: XmlElement): NumaCell {
     return sizeKiB === undefined ? [] : [{ sizeKiB, count: integerOf(textOf(one), "A number of pages") ?? 0 }];
   });
   const ordinaryKiB = Math.min(...pages.map(({ sizeKiB }) => sizeKiB));
-  const hugeKiB = pages.reduce((sum, { sizeKiB, count }) => sum + (sizeKiB > ordinaryKiB ? sizeKiB * count : 0), 0);
+  const hugePages = pages.filter(({ sizeKiB }) => sizeKiB > ordinaryKiB);
+  const hugeKiB = hugePages.reduce((sum, { sizeKiB, count }) => sum + sizeKiB * count, 0);
   return {
     id: required(integerOf(attribute(cell, "id"), "The id of a NUMA cell"), "id of a NUMA cell"),
     memoryMiB: memoryMiBOf(find(cell, "memory")) ?? 0,
     cpus: findAll(cell, "cpus", "cpu").flatMap((cpu) => integerOf(attribute(cpu, "id"), "The id of a CPU") ?? []),
     pageSizesKiB: pages.map(({ sizeKiB }) => sizeKiB),
     hugePagesMiB: hugeKiB / 1024,
+    hugePages,
   };
 }
 

@@ -114,7 +114,7 @@ function numbersOf(sets: readonly (string | undefined)[]): readonly number[] {
  * Returns the largest configured size. Without a <page> element, libvirt uses the host's default (formatdomain, "Memory
  * Backing").
  */
-function hugePageOf(hugePages: XmlElement | undefined): number | undefined {
+export function hugePageOf(hugePages: XmlElement | undefined): number | undefined {
   if (hugePages === undefined) return undefined;
   const sizes = findAll(hugePages, "page").map((page) => {
     const size = integerOf(attribute(page, "size"), "The size of a huge page") ?? 0;

@@ -10,7 +10,7 @@ export { parseDomainCapabilities } from "./domain-capabilities.ts";
 export type { CustomModel, DomainCapabilities, HostModel } from "./domain-capabilities.ts";
 export type { CharacterDevice, DomainFilesystem, DomainGraphics, DomainTpm, HostDevice } from "./domain-devices.ts";
 export type { DiskHost, DiskMirror, DiskSource, DomainDisk } from "./domain-disks.ts";
-export { domainManagerOf, domainManagers } from "./domain-needs.ts";
+export { domainManagerOf, domainManagers, hugePageOf } from "./domain-needs.ts";
 export type { DomainNeeds, DomainSecret, DomainSecurityLabel } from "./domain-needs.ts";
 export type { DomainReferenceKind } from "./domain-places.ts";
 export { readReferences } from "./domain-references.ts";

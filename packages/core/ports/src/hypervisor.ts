@@ -16,14 +16,16 @@ import type {
   CpuDefinition,
   DirtySample,
   DiskBacking,
+  DomainState,
   GuestSigns,
   GuestSupport,
   HostEquipment,
   HostFacts,
   HostName,
-  DomainState,
+  HugePages,
   PowerReason,
   Renames,
+  StorageCopy,
   TransferFigures,
   TransferPlan,
   Version,
@@ -32,7 +34,6 @@ import type {
   VmDisk,
   VmId,
   VmSummary,
-  StorageCopy,
 } from "@trunkline/model";
 import type { DiskJobs } from "./disk-jobs.ts";
 import type { StoragePools } from "./storage-pools.ts";
@@ -211,6 +212,7 @@ export interface HostSurvey {
   readonly uptimeMs?: number | undefined;
   readonly memoryMiB: number;
   readonly memoryFreeMiB: number;
+  readonly hugePages?: readonly HugePages[];
   readonly vms: readonly VmSurvey[];
 }
 

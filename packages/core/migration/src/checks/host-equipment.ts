@@ -2,7 +2,7 @@
  * Checks host equipment other than memory, disks and networks. Without these checks, libvirt would fail in the middle
  * of the migration.
  */
-import { commandLine } from "@trunkline/model";
+import { commandLine, hugePageSizeKiB } from "@trunkline/model";
 import type {
   CheckOutcome,
   CheckResult,
@@ -123,12 +123,14 @@ function numaNodesOnTarget(
 }
 
 function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = [] }: HostEquipment): CheckOutcome {
-  const { hugePageKiB = 0 } = needs;
   const hostNumaNodes = needs.isPartlyBound === true ? [] : needs.hostNumaNodes;
   const usable = numaNodes.filter(({ id }) => hostNumaNodes.length === 0 || hostNumaNodes.includes(id));
   const sizes = usable.flatMap(({ freePages }) => freePages).filter(({ sizeKiB }) => sizeKiB > ordinaryPageKiB);
-  // Without a page size in the definition, libvirt uses the host's default: the smallest size of huge pages.
-  const sizeKiB = hugePageKiB > 0 ? hugePageKiB : Math.min(...sizes.map((pages) => pages.sizeKiB));
+  const sizeKiB =
+    hugePageSizeKiB(
+      needs.hugePageKiB,
+      sizes.map((pages) => pages.sizeKiB),
+    ) ?? Infinity;
   const free = sizes.filter((pages) => pages.sizeKiB === sizeKiB).reduce((sum, { count }) => sum + count, 0);
   const wanted = Math.ceil((vm.memoryMiB * 1024) / sizeKiB);
   const where = hostNumaNodes.length === 0 ? target : `NUMA node ${hostNumaNodes.join(", ")} of ${target}`;

@@ -20,6 +20,12 @@ const hostReach = z.discriminatedUnion("kind", [
 ]);
 export type HostReach = RecordOf<typeof hostReach>;
 
+const hugePages = z.object({
+  pageKiB: z.number(),
+  memoryMiB: z.number().describe("Memory in the pages of this size that are free or belong to a VM."),
+});
+export interface HugePages extends RecordOf<typeof hugePages> {}
+
 export const hostFiguresSchema = z.object({
   hostname: z.string(),
   hostUuid: z.string(),
@@ -40,6 +46,7 @@ export const hostFiguresSchema = z.object({
     .optional()
     .describe("Configured memory of the running and paused VMs. A further VM must fit into the rest of `memoryMiB`."),
   memoryOvercommit: z.number().optional().describe("VMs may be assigned this multiple of `memoryMiB`. Absent: 1."),
+  hugePages: z.array(hugePages).optional().describe("Not part of `memoryMiB`. Absent: unknown."),
 });
 export interface HostFigures extends RecordOf<typeof hostFiguresSchema> {}
 

@@ -55,6 +55,7 @@ const vmSummary = z.object({
     .boolean()
     .optional()
     .describe("The VM's memory is in huge pages, which hosts reserve apart from ordinary memory. Absent: no."),
+  hugePageKiB: z.number().optional().describe("Size of the VM's huge pages. Absent: the host's default, or none."),
 });
 export interface VmSummary extends RecordOf<typeof vmSummary> {}
 

@@ -46,6 +46,13 @@ export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean 
 export const ordinaryMemoryMiB = ({ hasHugePages, memoryMiB }: Pick<VmSummary, "hasHugePages" | "memoryMiB">): number =>
   hasHugePages === true ? 0 : memoryMiB;
 
+/**
+ * Returns the size of a VM's huge pages on a host that supports these sizes. Without a size in the definition, libvirt
+ * uses the host's default: the smallest size. Undefined if the host supports none.
+ */
+export const hugePageSizeKiB = (wantedKiB: number | undefined, sizesKiB: readonly number[]): number | undefined =>
+  wantedKiB !== undefined && wantedKiB > 0 ? wantedKiB : sizesKiB.length === 0 ? undefined : Math.min(...sizesKiB);
+
 /** Copies the fields one by one, so that no additional field is stored or shown. */
 export const vmSummaryOf = (vm: VmSummary): VmSummary => ({
   id: vm.id,
@@ -58,6 +65,7 @@ export const vmSummaryOf = (vm: VmSummary): VmSummary => ({
   macs: vm.macs,
   persistent: vm.persistent,
   ...(vm.hasHugePages === true ? { hasHugePages: true } : {}),
+  ...(vm.hugePageKiB === undefined ? undefined : { hugePageKiB: vm.hugePageKiB }),
 });
 
 /** Where the VM runs, as proven by the answers of both hosts. */

@@ -15,6 +15,7 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 
+import type { Claims } from "../placement/claims.ts";
 import { hardwareOf } from "../placement/hardware.ts";
 import type { Hardware } from "../placement/hardware.ts";
 import { Rooms } from "../placement/rooms.ts";
@@ -88,6 +89,9 @@ export interface BalanceCluster {
   readonly hosts: readonly BalanceHost[];
   readonly vms: readonly BalanceVm[];
   readonly left: readonly LeftVm[];
+  /** The huge pages that all VMs take before any move, and those that one VM takes on a host. */
+  readonly claims: Claims;
+  readonly pageClaimsOn: Rooms["pageClaimsOn"];
   /** All rules and the place of each VM. Belongs to this cluster, so callers may place VMs in it. */
   readonly ruleIndex: RuleIndex;
   readonly rules: readonly Rule[];
@@ -168,6 +172,8 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
     hosts,
     vms,
     left,
+    claims: memory.claims,
+    pageClaimsOn: (vm, host) => rooms.pageClaimsOn(vm, host),
     ruleIndex,
     rules,
     vmIndexes,
@@ -260,7 +266,9 @@ function arrivingByHost(
   const arriving = arrivals.flatMap((arrival): readonly ArrivingVm[] => {
     const found = copies.get(arrival.vm) ?? [];
     if (found.some(({ host }) => host === arrival.target)) return [];
-    return [{ ...arrival, threads: found[0] === undefined ? 0 : demand.threadsOf(found[0]) }];
+    const [copy] = found;
+    const memoryMiB = ordinaryMemoryMiB({ ...arrival, hasHugePages: (copy ?? arrival).hasHugePages });
+    return [{ ...arrival, memoryMiB, threads: copy === undefined ? 0 : demand.threadsOf(copy) }];
   });
   return grouped(arriving, ({ target }) => target);
 }
@@ -331,6 +339,9 @@ export function totalOf(vms: readonly BalanceVm[]): Omit<BalanceVm, "vm" | "othe
   return total;
 }
 
+/** Memory that a migration of the VM or its group copies, in pages of any size. */
+export const copiedMiBOf = ({ vm, others }: BalanceVm): number => vm.memoryMiB + sumOf(others, (one) => one.memoryMiB);
+
 function whyLeft(
   vm: VmObservation,
   host: HostObservation | undefined,
@@ -348,14 +359,9 @@ function whyStaying({ id }: VmObservation, ruleIndex: RuleIndex): string | undef
   return rule?.level === "must" ? stayText(rule) : undefined;
 }
 
-function whyHeldBack(
-  { id, cpuUsedRatio, hasHugePages }: VmObservation,
-  ruleIndex: RuleIndex,
-  resting: ReadonlyMap<VmId, string>,
-) {
+function whyHeldBack({ id, cpuUsedRatio }: VmObservation, ruleIndex: RuleIndex, resting: ReadonlyMap<VmId, string>) {
   const rule = ruleIndex.staysBy(id);
   if (rule !== undefined) return stayText(rule);
-  if (hasHugePages === true) return "it uses huge pages, and the free huge pages of other hosts are unknown";
   return cpuUsedRatio === null ? "its CPU use is not known yet" : (resting.get(id) ?? null);
 }
 

@@ -1,4 +1,5 @@
 /** The figures of a cluster as typed arrays, which the search reads millions of times. Pure. */
+import { copiedMiBOf } from "./cluster.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { TrafficCosts } from "../placement/traffic-costs.ts";
 
@@ -19,6 +20,7 @@ export interface Columns {
   readonly traffic: TrafficCosts | undefined;
   readonly vms: Loads & {
     readonly freesMiB: Float64Array;
+    readonly copiedMiB: Float64Array;
     readonly reservedThreads: Float64Array;
     readonly isHeldBack: Uint8Array;
   };
@@ -56,6 +58,7 @@ function newColumns({ hosts, vms, left, snapshot }: BalanceCluster): Columns {
     txBps: new Float64Array(vms.map(({ traffic }) => traffic.txBps)),
     rxBps: new Float64Array(vms.map(({ traffic }) => traffic.rxBps)),
     freesMiB: new Float64Array(vms.map(({ freesMiB }) => freesMiB)),
+    copiedMiB: new Float64Array(vms.map(copiedMiBOf)),
     reservedThreads: new Float64Array(vms.map(({ reservedThreads }) => reservedThreads)),
     isHeldBack: new Uint8Array(vms.map(({ resting }) => Number(resting !== null))),
   };

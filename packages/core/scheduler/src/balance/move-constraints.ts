@@ -32,7 +32,7 @@ const apartStates = { notAsked: 0, no: 1, yes: 2 } as const;
 export class KnownConstraints implements MoveConstraints {
   readonly #cluster: BalanceCluster;
   readonly #places: Int32Array;
-  readonly #assignedMiB: Float64Array;
+  readonly #copiedMiB: Float64Array;
   readonly #isApart: MoveConstraintInput["isApart"];
   /** Cache of `isApart` for each pair of hosts, because the result is the same for all VMs. */
   readonly #apart: Uint8Array;
@@ -50,7 +50,7 @@ export class KnownConstraints implements MoveConstraints {
     const { hosts, vms, vmIndexes, hostIndexes } = cluster;
     this.#cluster = cluster;
     this.#places = columnsOf(cluster).places;
-    this.#assignedMiB = columnsOf(cluster).vms.assignedMiB;
+    this.#copiedMiB = columnsOf(cluster).vms.copiedMiB;
     this.#isApart = isApart;
     this.#onlyChecked = onlyChecked;
     this.#apart = new Uint8Array(isApart === undefined ? 0 : hosts.length * hosts.length);
@@ -78,7 +78,7 @@ export class KnownConstraints implements MoveConstraints {
   }
 
   costOf(vm: number, host: number): number {
-    const cost = this.#find(vm, host)?.cost ?? (this.#assignedMiB[vm] ?? 0) * this.#maxCostPerMiB;
+    const cost = this.#find(vm, host)?.cost ?? (this.#copiedMiB[vm] ?? 0) * this.#maxCostPerMiB;
     return cost + this.targetCostOf(vm, host);
   }
 
@@ -101,7 +101,7 @@ export class KnownConstraints implements MoveConstraints {
       before.isForbidden ||= isForbidden;
       before.cost += cost;
     }
-    return cost / Math.max(1, this.#assignedMiB[vm] ?? 1);
+    return cost / Math.max(1, this.#copiedMiB[vm] ?? 1);
   }
 
   #find(vm: number, host: number): CheckedTarget | undefined {

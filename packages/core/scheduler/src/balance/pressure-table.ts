@@ -2,6 +2,8 @@
  * Score of the cluster for the search: points that all VMs lose by load and traffic, points for broken rules, and costs of moves. A
  * host's points are the weight of its VMs times its loss, so a move changes the points of only two hosts.
  */
+import { Claims, noClaims } from "../placement/claims.ts";
+import type { Claim } from "../placement/claims.ts";
 import { RuleCounts } from "../rules/rule-counts.ts";
 import type { Affinities, ScoreTable } from "../search/score-table.ts";
 import { BurstRisk } from "./burst-risk.ts";
@@ -39,6 +41,9 @@ export class PressureTable implements ScoreTable {
   readonly #isHeldBack: Uint8Array;
   readonly #rules: RuleCounts;
   readonly #constraints: MoveConstraints;
+  readonly #cluster: BalanceCluster;
+  readonly #claims: Claims;
+  readonly #vmCopied: Float64Array;
   readonly #vmThreads: Float64Array;
   readonly #vmBursts: Float64Array;
   readonly #vmMemory: Float64Array;
@@ -80,6 +85,9 @@ export class PressureTable implements ScoreTable {
     this.hostCount = cluster.hosts.length;
     this.hosts = cluster.hosts;
     this.#constraints = constraints;
+    this.#cluster = cluster;
+    this.#claims = new Claims(cluster.claims);
+    this.#vmCopied = vms.copiedMiB;
     this.#origins = places;
     this.#hosts = places.slice();
     this.#traffic = traffic && new TrafficPoints(traffic, this.#hosts, this.hostCount);
@@ -296,6 +304,7 @@ export class PressureTable implements ScoreTable {
   /** Obstacle to a move in a few words; undefined: the move is possible, but may not be worth it. */
   obstacle(vm: number, target: number): string | undefined {
     if (this.#isClosed[target] === 1) return "unavailable";
+    if (this.#lacksPages(vm, target)) return "short of huge pages";
     if (!this.#hasRoom(vm, target)) return "short of memory";
     if (!this.#hasUplink(vm, target)) return "short of uplink bandwidth";
     if (this.#rules.changeBy(vm, target) === Infinity) return "forbidden by another rule";
@@ -379,6 +388,7 @@ export class PressureTable implements ScoreTable {
       const given = leaving < 0 ? 0 : (this.#vmReserved[leaving] ?? 0);
       if ((this.#unreserved[target] ?? 0) + given < reserves) return false;
     }
+    if (this.#lacksPages(vm, target, leaving)) return false;
     const needs = this.#vmMemory[vm] ?? 0;
     const left = leaving < 0 ? 0 : (this.#vmMemory[leaving] ?? 0);
     const freed = leaving < 0 ? 0 : this.#memoryNeeded(leaving, target);
@@ -386,6 +396,22 @@ export class PressureTable implements ScoreTable {
       (this.#capacityLeft[target] ?? 0) + left >= needs &&
       (this.#freeLeft[target] ?? 0) + freed >= this.#memoryNeeded(vm, target)
     );
+  }
+
+  #lacksPages(vm: number, target: number, leaving = -1): boolean {
+    if (!this.#hasHugePages(vm)) return false;
+    const released = leaving < 0 ? noClaims : this.#pagesOn(leaving, target);
+    return this.#claims.lacking(this.#pagesOn(vm, target), released) !== undefined;
+  }
+
+  #hasHugePages(vm: number): boolean {
+    return this.#vmCopied[vm] !== this.#vmMemory[vm];
+  }
+
+  #pagesOn(vm: number, host: number): readonly Claim[] {
+    const [group, name] = [this.#cluster.vms[vm], this.hosts[host]?.name];
+    if (group === undefined || name === undefined) return noClaims;
+    return [group.vm, ...group.others].flatMap((member) => this.#cluster.pageClaimsOn(member, name));
   }
 
   #hasUplink(vm: number, target: number, leaving = -1): boolean {
@@ -403,6 +429,7 @@ export class PressureTable implements ScoreTable {
   }
 
   #addLoad(vm: number, host: number, sign: 1 | -1): void {
+    if (this.#hasHugePages(vm)) this.#claims[sign === 1 ? "take" : "release"](this.#pagesOn(vm, host));
     add(this.#usedThreads, host, sign * (this.#vmThreads[vm] ?? 0));
     add(this.#bursts, host, sign * (this.#vmBursts[vm] ?? 0));
     add(this.#usedMemory, host, sign * (this.#vmDemand[vm] ?? 0));

@@ -243,12 +243,17 @@ function ordered(
       return !isEnd && rooms.closed(host) === undefined && (verdict === undefined || blocksOf(verdict).length === 0);
     });
   };
+  const withClaims = (leg: Leg): Leg => {
+    const vm = byVm.get(leg.vm)?.vm;
+    if (vm === undefined) return leg;
+    return { ...leg, claims: rooms.pageClaimsOn(vm, leg.target), releases: rooms.pageClaimsOn(vm, leg.source) };
+  };
   for (;;) {
     const legs = withoutOrphans(going, blocked).map((one) => ({
-      ...legOf(one),
+      ...withClaims(legOf(one)),
       predictedMs: verdictOf(one.vm.id, one.target)?.predicted.totalMs,
     }));
-    const ordering = orderWithDetours(legs, memory, hostsFor);
+    const ordering = orderWithDetours(legs, memory, hostsFor, withClaims);
     const paths = ordering.order.filter(({ hop, isLast }) => hop === 0 && !isLast);
     for (const { vm: id, target } of paths) {
       const vm = byVm.get(id)?.vm;
@@ -295,11 +300,12 @@ function stepsOf(order: readonly Leg[], going: readonly MovingVm[], { verdictOf 
     const after = before.flatMap((known) => known ?? []);
     // The VM has never run on the host of its detour. So the move from there uses the prediction for the direct move.
     const { predicted } = (leg.isLast ? one.verdict : verdictOf(leg.vm, leg.target)) ?? one.verdict;
-    const { vm, name, source, target, memoryMiB, freesMiB } = leg;
+    const { vm, name, source, target, memoryMiB, freesMiB, claims, releases } = leg;
+    const use = { source, target, memoryMiB, freesMiB, claims, releases };
     const reason = leg.isLast && leg.hop === 0 ? one.reason : detourText(leg, one.target);
     const isOff = holdsMemory(one.vm) ? undefined : true;
     const { copiedDiskBytes } = one.verdict;
-    return [{ step, vm, name, source, target, memoryMiB, freesMiB, predicted, reason, after, isOff, copiedDiskBytes }];
+    return [{ step, vm, name, ...use, predicted, reason, after, isOff, copiedDiskBytes }];
   });
 }
 
@@ -340,6 +346,7 @@ function orderWithDetours(
   direct: readonly Leg[],
   memory: HostMemory,
   hostsFor: (leg: Leg) => readonly HostName[],
+  withClaims: (leg: Leg) => Leg,
 ): Ordering {
   let legs = direct;
   let best = orderOf(legs, memory, limits.orderEvaluations);
@@ -348,7 +355,7 @@ function orderWithDetours(
     const before = best;
     for (const [leg, host] of detoursFor(best.stuck, hostsFor)) {
       if (evaluationsLeft <= 0) break;
-      const tried = legs.flatMap((one) => (one === leg ? throughHost(leg, host) : [one]));
+      const tried = legs.flatMap((one) => (one === leg ? throughHost(leg, host).map(withClaims) : [one]));
       const found = orderOf(tried, memory, Math.min(evaluationsLeft, limits.evaluationsPerDetour));
       evaluationsLeft -= found.evaluations;
       if (vmsIn(found.stuck) >= vmsIn(best.stuck)) continue;
@@ -387,6 +394,8 @@ function whyStuck(leg: Leg, { order, stuck }: Ordering, before: HostMemory): str
     memory.arrive(done);
     memory.depart(done);
   }
+  const refusal = memory.claims.refusal(leg.claims ?? [], `${name} needs`);
+  if (refusal !== undefined) return refusal.message;
   const leftMiB = Math.max(0, memory.leftMiB(target));
   const needs = `${name} needs ${memoryMiB} MiB on ${target}, which has ${leftMiB} MiB left`;
   const leavers = stuck.filter(({ source, vm }) => source === target && vm !== leg.vm);

@@ -104,9 +104,10 @@ export function roomEdges(
   const edges = new Map<number, readonly number[]>();
   for (const [at, wave] of waves.entries()) {
     for (const step of wave) arrived.arrive(step);
-    for (const { step, target } of wave) {
+    for (const arrival of wave) {
+      const { step, target } = arrival;
       const leaving = waves.slice(0, at).flatMap((earlier) => earlier.filter(({ source }) => source === target));
-      edges.set(step, arrived.leftMiB(target) >= 0 ? [] : leaving.map((one) => one.step));
+      edges.set(step, arrived.isOverdrawn(arrival) ? leaving.map((one) => one.step) : []);
     }
   }
   return edges;

@@ -1,7 +1,9 @@
 import type { MoveRequest, Outcome, VmObservation } from "@trunkline/model";
 
 /** A move to the target that is queued or running, or whose result is unknown. */
-export type Arrival = Pick<MoveRequest, "vm" | "target" | "memoryMiB">;
+export type Arrival = Pick<MoveRequest, "vm" | "target" | "memoryMiB"> &
+  // Needed only for a VM that the snapshot lacks.
+  Pick<VmObservation, "hasHugePages" | "hugePageKiB">;
 
 export interface MoveEnd {
   readonly outcome: Exclude<Outcome, "unsettled">;

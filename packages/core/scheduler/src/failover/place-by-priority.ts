@@ -20,7 +20,9 @@ export function placeByPriority(vms: readonly VmObservation[], given: PriorityPl
   const together = placeVms(vms, () => new Rooms(snapshot, arrivals, vms), verdictOf, given);
   if (together.questions.length > 0 || !together.blocked.some(({ vm }) => ranks?.has(vm) === true)) return together;
   const rankOf = ({ id }: VmObservation): number => ranks?.get(id) ?? Number.MAX_SAFE_INTEGER;
-  const memories = new Map(vms.map(({ id, memoryMiB }) => [id, memoryMiB]));
+  const memories = new Map(
+    vms.map(({ id, memoryMiB, hasHugePages, hugePageKiB }) => [id, { memoryMiB, hasHugePages, hugePageKiB }]),
+  );
   const placed: Placement[] = [];
   for (const rank of [...new Set(vms.map(rankOf))].toSorted((one, other) => one - other)) {
     const earlier = placed
@@ -28,7 +30,7 @@ export function placeByPriority(vms: readonly VmObservation[], given: PriorityPl
         ...moves,
         ...blocked.flatMap(({ vm, wakes }) => (wakes === undefined ? [] : [{ vm, target: wakes }])),
       ])
-      .map(({ vm, target }) => ({ vm, target, memoryMiB: memories.get(vm) ?? 0 }));
+      .map(({ vm, target }) => ({ vm, target, memoryMiB: 0, ...memories.get(vm) }));
     const group = vms.filter((vm) => rankOf(vm) === rank);
     placed.push(placeVms(group, () => new Rooms(snapshot, [...arrivals, ...earlier], group), verdictOf, given));
   }

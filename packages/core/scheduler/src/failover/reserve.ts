@@ -64,6 +64,8 @@ export function failoverReserve(current: Snapshot, failing: number, change: Rese
     if (shortage !== undefined) return badVerdict(shortage.why);
     const unknown = hostsWithUnknownVms(current);
     if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
+    const uncounted = hostsWithUnknownPages(current);
+    if (uncounted.length > 0) return notChecked(`the huge pages of ${listText(uncounted)} are unknown`);
     return goodVerdict(`all VMs find enough memory if ${failing === 1 ? "one host fails" : `${failing} hosts fail`}`);
   };
   const verdict = verdictOf();
@@ -104,12 +106,12 @@ function reserveOf(
     // The memory must be free on awake hosts. A VM that only a rule keeps from them may wait for a host in standby.
     const awake = { ...snapshot, hosts: snapshot.hosts.map(({ standby: _standby, ...host }) => host) };
     for (const failure of failures) {
-      const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, awake, change);
-      if (lost > 0) yield { lost, why: shortageText(failure, lost, snapshot) };
+      const lost = surelyFits(failure, left) ? [] : vmsWithoutRoom(failure, awake, change);
+      if (lost.length > 0) yield { lost: lost.length, why: shortageText(failure, lost, snapshot) };
     }
     const bound = new Set(rules.flatMap(({ level, vms }) => (level === "must" ? vms.map(({ id }) => id) : [])));
     for (const failure of singles.filter(({ vms }) => vms.some(({ id }) => bound.has(id)))) {
-      const lost = vmsWithoutRoom(failure, { ...snapshot, rules }, change);
+      const lost = vmsWithoutRoom(failure, { ...snapshot, rules }, change).length;
       if (lost > 0) yield { lost, why: `${lossText(failure, lost)}: the rules allow no host with enough memory` };
     }
   }
@@ -124,6 +126,12 @@ export function hostsWithUnknownVms({ hosts, vms }: Snapshot): readonly HostName
   return silent.flatMap(({ name, figures, maintenance }) =>
     used.has(name) || (figures === null && maintenance !== "in") ? [name] : [],
   );
+}
+
+function hostsWithUnknownPages({ hosts, vms }: Snapshot): readonly HostName[] {
+  if (!vms.some((vm) => vm.hasHugePages === true && holdsMemory(vm))) return [];
+  const open = hosts.filter((host) => whyUnavailable(host) === undefined);
+  return open.filter(({ figures }) => figures?.hugePages === undefined).map(({ name }) => name);
 }
 
 /** Returns the cluster after the change, with only the VMs that use memory. */
@@ -171,6 +179,7 @@ function withoutOldCopies(vms: readonly VmObservation[], arrivals: readonly Arri
 
 /** Saves the placement: it can fail only after every host has less room left than the largest VM needs. */
 function surelyFits({ hosts, vms }: Failure, left: ReadonlyMap<HostName, number>): boolean {
+  if (vms.some(({ hasHugePages }) => hasHugePages === true)) return false;
   const sizes = vms.map(ordinaryMemoryMiB);
   const largestMiB = sizes.reduce((most, size) => Math.max(most, size), 0);
   let missingMiB = sum(sizes);
@@ -185,7 +194,7 @@ function vmsWithoutRoom(
   { hosts, vms }: Failure,
   snapshot: Snapshot,
   { arrivals = [], ranksOf }: ReserveChange,
-): number {
+): readonly VmId[] {
   const [host, ...others] = hosts;
   const failed: Snapshot = {
     ...snapshot,
@@ -193,7 +202,7 @@ function vmsWithoutRoom(
     vms: [...snapshot.vms.filter((vm) => !hosts.includes(vm.host)), ...vms.map((vm) => ({ ...vm, host }))],
   };
   const verdictOf = () => ({ checks: [], predicted: noPrediction });
-  return planFailover({ host, snapshot: failed, arrivals, verdictOf, ranks: ranksOf?.(vms) }).lost.length;
+  return planFailover({ host, snapshot: failed, arrivals, verdictOf, ranks: ranksOf?.(vms) }).lost.map(({ vm }) => vm);
 }
 
 function lossText({ hosts, vms }: Failure, lost: number): string {
@@ -201,15 +210,20 @@ function lossText({ hosts, vms }: Failure, lost: number): string {
   return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart`;
 }
 
-function shortageText(failure: Failure, lost: number, snapshot: Snapshot): string {
-  const { hosts, spareMiB } = failure;
+function shortageText(failure: Failure, lost: readonly VmId[], snapshot: Snapshot): string {
+  const { hosts, vms, spareMiB } = failure;
+  const lacksPages = vms.some(({ id, hasHugePages }) => hasHugePages === true && lost.includes(id));
   const cause =
-    spareMiB < 0 ? `the other hosts lack ${memoryText(-spareMiB)} of memory` : "no single host has enough free memory";
+    spareMiB < 0
+      ? `the other hosts lack ${memoryText(-spareMiB)} of memory`
+      : lacksPages
+        ? "the other hosts have too few free huge pages"
+        : "no single host has enough free memory";
   const quarantined = snapshot.hosts
     .filter(({ name, quarantine }) => quarantine !== undefined && !hosts.includes(name))
     .map(({ name }) => name);
   const remark = quarantined.length === 0 ? "" : `; in quarantine and not counted: ${listText(quarantined)}`;
-  return `${lossText(failure, lost)}: ${cause}${remark}`;
+  return `${lossText(failure, lost.length)}: ${cause}${remark}`;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

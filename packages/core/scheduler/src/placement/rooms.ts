@@ -1,7 +1,8 @@
 /**
  * Decides whether VMs fit on a host, and ranks the hosts by cost. Every choice of a host starts from here.
  *
- * INVARIANT: the memory of each VM that runs on a host, is on its way there or is planned to go there counts once.
+ * INVARIANT: the memory of each VM that runs on a host, is on its way there or is planned to go there counts once, in
+ * the size of its pages.
  */
 import { grouped, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult, HostName, HostObservation, Snapshot, VmObservation } from "@trunkline/model";
@@ -12,6 +13,8 @@ import { asIfAwake, whyUnavailable } from "../host/availability.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
 import { sumOf } from "../sum-of.ts";
+import { Claims, noClaims, pageClaims } from "./claims.ts";
+import type { Claim, PagedVm } from "./claims.ts";
 import { HostCosts } from "./host-costs.ts";
 import type { HostCost } from "./host-costs.ts";
 import { byCost } from "./ranking.ts";
@@ -24,6 +27,7 @@ export type Placing = "spread" | "pack";
 
 export interface Candidate extends HostCost {
   readonly host: HostName;
+  /** In the kind of pages that the VM uses. */
   readonly memoryLeftMiB: number;
   readonly memoryRatio: number;
   /** Points of the should rules that the VM breaks there. They take precedence over the other costs. */
@@ -64,6 +68,7 @@ export class Rooms {
   readonly ruleIndex: RuleIndex;
   readonly #reservations: HostReservations;
   readonly #rooms = new Map<HostName, Room>();
+  readonly #claims = new Claims();
   readonly #newCosts: () => HostCosts;
   #knownCosts: HostCosts | undefined;
 
@@ -73,6 +78,7 @@ export class Rooms {
     const vmsOn = grouped(running, ({ host }) => host);
     for (const host of snapshot.hosts.toSorted((left, right) => (left.name < right.name ? -1 : 1)))
       this.#rooms.set(host.name, roomOf(host, vmsOn.get(host.name) ?? []));
+    for (const vm of running) this.#claims.take(this.pageClaimsOn(vm, vm.host));
     const hosts = [...this.#rooms.values()].map(({ host }) => host);
     this.ruleIndex = new RuleIndex(snapshot, arrivals);
     this.#reservations = new HostReservations({ ...snapshot, hosts }, arrivals);
@@ -80,7 +86,14 @@ export class Rooms {
     const coming = [...new Map(arrivals.map((one) => [`${one.vm} ${one.target}`, one])).values()]
       .filter(({ vm, target }) => copies.get(vm)?.some(({ host }) => host === target) !== true)
       .map((arrival) => ({ ...arrival, copy: copies.get(arrival.vm)?.[0] }));
-    for (const { target, memoryMiB, copy } of coming) this.#occupy(target, copy?.hasHugePages === true ? 0 : memoryMiB);
+    const paged = grouped(
+      arrivals.length === 0 ? [] : snapshot.vms.filter(({ hasHugePages }) => hasHugePages === true),
+      ({ id }) => id,
+    );
+    for (const arrival of coming) {
+      const { hasHugePages, hugePageKiB } = arrival.copy ?? paged.get(arrival.vm)?.[0] ?? arrival;
+      this.#occupy(arrival.target, { memoryMiB: arrival.memoryMiB, hasHugePages, hugePageKiB });
+    }
     this.#newCosts = () => {
       const costs = new HostCosts(snapshot, hosts, placed);
       for (const { copy, target } of coming) if (copy !== undefined) costs.arrive(copy, target);
@@ -129,7 +142,13 @@ export class Rooms {
 
   memory(): HostMemory {
     const known = [...this.#rooms].filter(([, { host }]) => host.figures !== null);
-    return new HostMemory(new Map(known.map(([host, { capacityMiB, freeMiB }]) => [host, { capacityMiB, freeMiB }])));
+    const left = new Map(known.map(([host, { capacityMiB, freeMiB }]) => [host, { capacityMiB, freeMiB }]));
+    return new HostMemory(left, this.#claims);
+  }
+
+  pageClaimsOn(vm: PagedVm, host: HostName): readonly Claim[] {
+    const room = vm.hasHugePages === true ? this.#rooms.get(host) : undefined;
+    return room === undefined ? noClaims : pageClaims(vm, room.host);
   }
 
   closed(host: HostName): CheckResult | undefined {
@@ -137,7 +156,7 @@ export class Rooms {
   }
 
   place(vm: VmObservation, target: HostName): void {
-    this.#occupy(target, ordinaryMemoryMiB(vm));
+    this.#occupy(target, vm);
     this.#costs.arrive(vm, target);
     this.ruleIndex.place(vm.id, target);
     this.#reservations.place(vm.id, target);
@@ -145,7 +164,7 @@ export class Rooms {
 
   /** Frees the VM's capacity on its present host. */
   depart(vm: VmObservation): void {
-    this.#occupy(vm.host, -ordinaryMemoryMiB(vm));
+    this.#occupy(vm.host, vm, -1);
     this.#costs.depart(vm);
   }
 
@@ -185,8 +204,11 @@ export class Rooms {
       reservedThreads += this.#reservations.of(vm.id);
     }
     const neededMiB = sumOf(together, ordinaryMemoryMiB);
-    if (leftMiB(room) >= neededMiB) return undefined;
     const needs = together.length === 1 ? "needs" : "and the VMs that must be together with it need";
+    if (leftMiB(room) >= neededMiB) {
+      const pages = pageClaimsOf(together, room);
+      return pages.length === 0 ? undefined : this.#claims.refusal(pages, `${group[0].name} ${needs}`);
+    }
     return {
       rule: "memory-fits",
       severity: "block",
@@ -198,16 +220,20 @@ export class Rooms {
 
   #candidateOf(vms: readonly VmObservation[], room: Room): Candidate {
     const host = room.host.name;
-    const memoryLeftMiB = leftMiB(room) - sumOf(vms, ordinaryMemoryMiB);
-    const memoryRatio = 1 - memoryLeftMiB / room.sizeMiB;
+    const ordinaryLeftMiB = leftMiB(room) - sumOf(vms, ordinaryMemoryMiB);
+    const memoryRatio = 1 - ordinaryLeftMiB / room.sizeMiB;
+    const [pages] = pageClaimsOf(vms, room);
+    const memoryLeftMiB = pages === undefined ? ordinaryLeftMiB : this.#claims.left(pages.supply) - pages.amount;
     const { cpuRatio, load, network, detour } = this.#costs.of(vms, host, memoryRatio);
     const ruleCost = sumOf(vms, ({ id }) => this.ruleIndex.costOf(id, host));
     return { host, memoryLeftMiB, memoryRatio, ruleCost, cpuRatio, load, network, detour };
   }
 
-  #occupy(target: HostName, memoryMiB: number): void {
+  #occupy(target: HostName, vm: PagedVm, sign: 1 | -1 = 1): void {
     const room = this.#rooms.get(target);
     if (room === undefined) return;
+    const memoryMiB = sign * ordinaryMemoryMiB(vm);
+    this.#claims[sign === 1 ? "take" : "release"](pageClaims(vm, room.host));
     room.capacityMiB -= memoryMiB;
     room.freeMiB -= memoryMiB;
     room.isWaking = true;
@@ -239,6 +265,9 @@ function roomOf(observed: HostObservation, vms: readonly VmObservation[]): Room 
     isWaking: observed.standby?.phase !== "asleep" && observed.standby?.phase !== "turning-off",
   };
 }
+
+const pageClaimsOf = (vms: readonly VmObservation[], { host }: Room): readonly Claim[] =>
+  vms.some(({ hasHugePages }) => hasHugePages === true) ? vms.flatMap((vm) => pageClaims(vm, host)) : noClaims;
 
 const leftMiB = ({ capacityMiB, freeMiB }: Room): number => Math.min(capacityMiB, freeMiB);
 

@@ -88,6 +88,19 @@ const reasonOf = (planned: PowerInput, name: string): string | undefined =>
   planPower(planned).held.find((held) => held.host === name)?.reason.kind;
 
 describe("power plan", () => {
+  it.each([
+    ["no further VM", 2, 0, 0],
+    ["a standby, but not for a failover after it", 3, 1, 0],
+    ["a standby without a failover reserve", 3, 0, 1],
+    ["all VMs", 8, 1, 2],
+  ])("adds up huge pages: hosts with pages for %s", (_name, vmsOfHost, failoverHosts, standbys) => {
+    const hugePages = [{ pageKiB: 2_048, memoryMiB: vmsOfHost * 2_048 }];
+    const hosts = four.map((one) => ({ ...one, figures: one.figures && { ...one.figures, hugePages } }));
+    const vms = eight.map((one) => ({ ...one, hasHugePages: true }));
+    const planned = input({ snapshot: snapshot(hosts, vms), settings: { ...settings, failoverHosts } });
+    expect(actionsOf(planned)).toHaveLength(standbys);
+  });
+
   it("puts hosts to sleep while the others can carry the demand, even if one of them fails", () => {
     const plan = planPower(input());
     expect(plan.actions.map(({ action }) => action)).toEqual(["standby", "standby"]);

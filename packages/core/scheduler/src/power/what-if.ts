@@ -2,6 +2,7 @@
  * Simulates the cluster with hosts asleep or awake. Uses the pressure table of load balancing, so that rules, memory,
  * uplinks and score are the same. VMs have their expected demand instead of their current demand.
  */
+import { copiedMiBOf } from "../balance/cluster.ts";
 import type { BalanceCluster } from "../balance/cluster.ts";
 import { PressureTable } from "../balance/pressure-table.ts";
 import { limits } from "../limits.ts";
@@ -91,7 +92,7 @@ export class WhatIf {
         ? []
         : [moved.vm, ...moved.others].map(({ id }) => ({ vm: id, target: name }));
     });
-    return { kind: "emptied", moves, memoryMiB: sumOf(done, ({ vm }) => vms[vm]?.memoryMiB ?? 0), undo };
+    return { kind: "emptied", moves, memoryMiB: sumOf(done, ({ vm }) => this.#copiedMiBOf(vm)), undo };
   }
 
   /**
@@ -160,8 +161,12 @@ export class WhatIf {
   #vmsOf(host: number): readonly number[] {
     const found: number[] = [];
     for (let vm = this.#vms.first(host); vm >= 0; vm = this.#vms.next(vm)) found.push(vm);
-    const memoryOf = (vm: number): number => this.#cluster.vms[vm]?.memoryMiB ?? 0;
-    return found.sort((one, other) => memoryOf(other) - memoryOf(one) || one - other);
+    return found.sort((one, other) => this.#copiedMiBOf(other) - this.#copiedMiBOf(one) || one - other);
+  }
+
+  #copiedMiBOf(vm: number): number {
+    const found = this.#cluster.vms[vm];
+    return found === undefined ? 0 : copiedMiBOf(found);
   }
 }
 

@@ -106,9 +106,9 @@ async function topologyOf(
   };
 }
 
-async function freePagesOf(
+export async function freePagesOf(
   connection: Connection,
-  { id, pageSizesKiB }: NumaCell,
+  { id, pageSizesKiB }: Pick<NumaCell, "id" | "pageSizesKiB">,
   signal: AbortSignal,
 ): Promise<HostNumaNode> {
   if (pageSizesKiB.length === 0) return { id, freePages: [] };

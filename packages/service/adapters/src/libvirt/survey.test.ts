@@ -244,6 +244,35 @@ test("excludes memory reserved for huge pages, and reports the VMs that use it",
   expect((await hypervisor.survey(known, never)).vms[0]?.hasHugePages).toBe(true);
 });
 
+test("reports the huge pages that are free or belong to a VM, also if they are reserved later", async () => {
+  const libvirt = new SmallLibvirt("h1", [smallVm(1)]);
+  const gigabytes = { reserved: 0, free: 0 };
+  libvirt.changes = {
+    connectGetCapabilities: () => {
+      const pages = `<pages unit='KiB' size='4'>1572864</pages><pages unit='KiB' size='1048576'>${gigabytes.reserved}</pages>`;
+      const xml = `<capabilities><host><uuid>${uuidOf(99)}</uuid><cpu><arch>x86_64</arch></cpu><topology><cells num='1'><cell id='0'>${pages}</cell></cells></topology></host></capabilities>`;
+      return encodeAnswer("connectGetCapabilities", { xml });
+    },
+    nodeGetFreePages: () => encodeAnswer("nodeGetFreePages", { counts: [BigInt(gigabytes.free)] }),
+    domainGetXmlDesc: () => {
+      const backing = "<memoryBacking><hugepages><page size='1' unit='G'/></hugepages></memoryBacking>";
+      return encodeAnswer("domainGetXmlDesc", { xml: `<domain type='kvm'>${backing}</domain>` });
+    },
+  };
+  await libvirt.start();
+  const hypervisor = new LibvirtHypervisor(libvirt.host);
+  undo.push(
+    async () => await libvirt.remove(),
+    async () => await hypervisor.close(),
+  );
+  const pages = async () => (await hypervisor.survey(noKnownVms, never)).hugePages;
+  expect((await hypervisor.survey(noKnownVms, never)).vms[0]?.hugePageKiB).toBe(1_048_576);
+  expect(await pages()).toEqual([{ pageKiB: 1_048_576, memoryMiB: 0 }]);
+  // The VM has one page, and another program has two.
+  Object.assign(gigabytes, { reserved: 6, free: 3 });
+  await expect.poll(pages).toEqual([{ pageKiB: 1_048_576, memoryMiB: 4_096 }]);
+});
+
 test("describes a VM with huge pages as using all its memory, which its resident size leaves out", async () => {
   const metadata = "<memoryBacking><hugepages/></memoryBacking>";
   const { libvirt, hypervisor } = await hostWith([smallVm(1, { metadata })]);

@@ -6,12 +6,13 @@
  * new VMs and for VMs with a different number of network interfaces. Events report stored and removed definitions.
  */
 import { LibvirtError, callCounted, listDomainsFlags, parseCapabilities } from "@trunkline/libvirt";
-import type { CallOptions, Connection, ProcedureResult, StatsLayouts } from "@trunkline/libvirt";
+import type { CallOptions, Connection, NumaCell, ProcedureResult, StatsLayouts } from "@trunkline/libvirt";
 import { defined, vmId } from "@trunkline/model";
 import type { HostName, VmId, VmSummary } from "@trunkline/model";
 import type { HostSurvey, VmSurvey } from "@trunkline/ports";
 import { EventLoopShare } from "../system/event-loop-share.ts";
 import { powerOf, reasonOf } from "./domain-state.ts";
+import { HugePageReader } from "./huge-pages.ts";
 import { versionOf } from "./version.ts";
 import { VmDescriptions } from "./vm-descriptions.ts";
 import { VmFiguresReader } from "./vm-figures.ts";
@@ -58,26 +59,29 @@ export class Surveyor {
   ): Promise<HostSurvey> {
     const { connection } = session;
     const options = { signal };
-    const [memory, cpu, records] = await Promise.all([
-      callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options).then((answer) => {
+    const [[memory, freePages], cpu, records] = await Promise.all([
+      callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options).then(async (answer) => {
         waiting.hasAnswered = true;
-        return answer;
+        return [answer, await session.pages.askFree(signal)] as const;
       }),
       session.reportsCpuTime ? askCpuTime(connection, options) : undefined,
       session.figures.ask(connection, signal),
     ]);
-    const { hugePagesMiB, ...constants } = session.constants;
+    const { constants, pages } = session;
+    const vms = await this.#vmsOf(session, records, known, signal);
+    const hugePages = await pages.forVms(freePages, vms, signal);
     return {
       ...constants,
       cpuBusyNs: cpu === undefined ? undefined : sumOf(cpu.params, busyStates),
       uptimeMs: cpu && sumOf(cpu.params, ["kernel", "user", "idle", "iowait"]) / constants.cpuThreads / 1e6,
-      memoryMiB: Math.floor(sumOf(memory.params, ["total"]) / 1024 - hugePagesMiB),
+      memoryMiB: Math.floor(sumOf(memory.params, ["total"]) / 1024 - pages.reservedMiB),
       memoryFreeMiB: Math.floor(availableKiB(memory.params) / 1024),
-      vms: await this.#vmsOf(session, records, known, signal),
+      hugePages,
+      vms,
     };
   }
 
-  get standing(): Pick<Session, "constants" | "reportsCpuTime"> | undefined {
+  get standing(): Pick<Session, "constants" | "reportsCpuTime" | "pages"> | undefined {
     return this.#session?.connection.isOpen === true ? this.#session : undefined;
   }
 
@@ -107,12 +111,14 @@ export class Surveyor {
     try {
       // Sequential calls, because libvirt serves only five calls per connection at a time.
       const known = this.#other?.standing;
-      const constants = known?.constants ?? (await askConstants(connection, options));
+      const [constants, cells] =
+        known === undefined ? await askConstants(connection, options) : [known.constants, known.pages.cells];
       const reportsCpuTime = known?.reportsCpuTime ?? (await hasCpuTime(connection, options));
       this.#session = {
         connection,
         constants,
         reportsCpuTime,
+        pages: new HugePageReader(connection, cells),
         figures: new VmFiguresReader(this.#layouts),
         descriptions: new VmDescriptions(connection),
         undescribed: new Set(),
@@ -155,6 +161,7 @@ export class Surveyor {
         macs: before?.macs ?? [],
         persistent: persistent?.has(dom.uuid) ?? before?.persistent ?? false,
         ...(before?.hasHugePages === true ? { hasHugePages: true } : {}),
+        ...(before?.hugePageKiB === undefined ? undefined : { hugePageKiB: before.hugePageKiB }),
         vcpus: figures.vcpus,
         cpuTimeNs: figures.cpuTimeNs,
         cpuWaitNs: figures.cpuWaitNs,
@@ -172,7 +179,7 @@ export class Surveyor {
 
 const share = new EventLoopShare(limits.surveysPerTurn);
 
-interface HostConstants extends Pick<
+type HostConstants = Pick<
   HostSurvey,
   | "hostname"
   | "hostUuid"
@@ -182,10 +189,7 @@ interface HostConstants extends Pick<
   | "cpuThreads"
   | "threadsPerCore"
   | "numaNodes"
-> {
-  /** Huge pages are usually reserved at boot. Later changes are read with the next connection. */
-  readonly hugePagesMiB: number;
-}
+>;
 
 interface Waiting {
   hasAnswered: boolean;
@@ -195,6 +199,7 @@ interface Session {
   readonly connection: Connection;
   readonly constants: HostConstants;
   readonly reportsCpuTime: boolean;
+  readonly pages: HugePageReader;
   readonly figures: VmFiguresReader;
   readonly descriptions: VmDescriptions;
   readonly undescribed: Set<string>;
@@ -205,7 +210,10 @@ type HostFigure = ProcedureResult<"nodeGetMemoryStats">["params"][number];
 /** VIR_NODE_CPU_STATS_ALL_CPUS and VIR_NODE_MEMORY_STATS_ALL_CELLS. */
 const sumOfAll = -1;
 
-async function askConstants(connection: Connection, options: CallOptions): Promise<HostConstants> {
+async function askConstants(
+  connection: Connection,
+  options: CallOptions,
+): Promise<readonly [HostConstants, readonly NumaCell[]]> {
   const [hostname, hypervisor, libvirt, node] = await Promise.all([
     connection.call("connectGetHostname", undefined, options),
     connection.call("connectGetVersion", undefined, options),
@@ -214,7 +222,7 @@ async function askConstants(connection: Connection, options: CallOptions): Promi
   ]);
   const capabilities = await connection.call("connectGetCapabilities", undefined, options);
   const { hostUuid, arch, numaCells } = parseCapabilities(capabilities.xml);
-  return {
+  const constants = {
     hostname: hostname.hostname,
     hostUuid,
     arch,
@@ -223,8 +231,8 @@ async function askConstants(connection: Connection, options: CallOptions): Promi
     cpuThreads: node.cpus,
     threadsPerCore: node.threads,
     numaNodes: numaCells.length,
-    hugePagesMiB: numaCells.reduce((sum, cell) => sum + cell.hugePagesMiB, 0),
   };
+  return [constants, numaCells];
 }
 
 const askCpuTime = async (connection: Connection, options: CallOptions): Promise<ProcedureResult<"nodeGetCpuStats">> =>

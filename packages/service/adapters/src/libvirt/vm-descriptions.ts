@@ -12,8 +12,11 @@
 import {
   domainManagerOf,
   domainState,
+  find,
+  hugePageOf,
   interfaceMacsOf,
   parseDomain,
+  parseXml,
   pausedReason,
   remoteErrorCode,
   runningReason,
@@ -33,7 +36,8 @@ const limits = {
   vmDescriptionMs: 1_000,
 } as const;
 
-export type FromXml = Pick<VmSummary, "macs"> & Partial<Pick<VmSummary, "manager" | "memoryMiB" | "hasHugePages">>;
+export type FromXml = Pick<VmSummary, "macs"> &
+  Partial<Pick<VmSummary, "manager" | "memoryMiB" | "hasHugePages" | "hugePageKiB">>;
 
 export type Described = ReadonlyMap<string, FromXml | "vanished">;
 
@@ -109,7 +113,7 @@ export class VmDescriptions {
       const found = {
         macs: interfaceMacsOf(xml),
         manager,
-        ...(hugePages.test(xml) ? { hasHugePages: true } : {}),
+        ...(hugePages.test(xml) ? { hasHugePages: true, hugePageKiB: hugePageKiBOf(xml) } : {}),
       };
       return figures.maximumMiB === undefined ? { ...found, memoryMiB: parseDomain(xml).memoryMiB } : found;
     } catch (error) {
@@ -122,6 +126,11 @@ export class VmDescriptions {
 
 /** Finds huge pages without parsing the XML: libvirt always writes <hugepages> as the first element. */
 const hugePages = /<memoryBacking>\s*<hugepages\b/;
+
+function hugePageKiBOf(xml: string): number | undefined {
+  const sizeKiB = hugePageOf(find(parseXml(xml), "memoryBacking", "hugepages"));
+  return sizeKiB === 0 ? undefined : sizeKiB;
+}
 
 /** Also true for the source at the end of a migration, and for a VM paused by a failed migration. */
 export function mayBeArriving({

@@ -142,7 +142,18 @@ const seenOf = (vm: VmObservation, before: LastSeenVm | undefined, end: HeardEnd
     (before.hostStartsIt || (before.startsWithHost && before.host !== vm.host)),
 });
 
-type Noted = "host" | "power" | "reason" | "name" | "manager" | "memoryMiB" | "vcpus" | "persistent" | "isUnverified";
+type Noted =
+  | "host"
+  | "power"
+  | "reason"
+  | "name"
+  | "manager"
+  | "memoryMiB"
+  | "hasHugePages"
+  | "hugePageKiB"
+  | "vcpus"
+  | "persistent"
+  | "isUnverified";
 
 const isSame = (one: Pick<LastSeenVm, Noted>, other: Pick<LastSeenVm, Noted>): boolean =>
   one.host === other.host &&
@@ -151,6 +162,8 @@ const isSame = (one: Pick<LastSeenVm, Noted>, other: Pick<LastSeenVm, Noted>): b
   one.name === other.name &&
   one.manager === other.manager &&
   one.memoryMiB === other.memoryMiB &&
+  one.hasHugePages === other.hasHugePages &&
+  one.hugePageKiB === other.hugePageKiB &&
   one.vcpus === other.vcpus &&
   one.persistent === other.persistent &&
   one.isUnverified === other.isUnverified;

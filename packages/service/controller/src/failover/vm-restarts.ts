@@ -373,9 +373,10 @@ export class VmRestarts {
   ): ReadonlyMap<VmId, RestartPlace> {
     const { snapshot, moves, seen, world, isBootVerified } = this.#options;
     const at = world.clock.timestamp();
-    const starting = ordered.flatMap((restart) =>
-      restart.phase === "starting" && restart.target !== null ? [{ ...restart, target: restart.target }] : [],
-    );
+    const starting = ordered.flatMap(({ vm, phase, target, memoryMiB }) => {
+      const { hasHugePages, hugePageKiB } = seen.get(vm) ?? {};
+      return phase === "starting" && target !== null ? [{ vm, target, memoryMiB, hasHugePages, hugePageKiB }] : [];
+    });
     const lost = ordered.flatMap((restart) => {
       const known = restart.phase === "lost" ? seen.get(restart.vm) : undefined;
       if (known === undefined) return [];

@@ -222,6 +222,7 @@ function figuresOf(survey: HostSurvey, host: InventoryHost, cpuUsedRatio: number
     memoryMiB,
     memoryFreeMiB: Math.min(survey.memoryFreeMiB, memoryMiB),
     memoryAssignedMiB: survey.vms.reduce((sum, vm) => (holdsMemory(vm) ? sum + ordinaryMemoryMiB(vm) : sum), 0),
+    ...defined({ hugePages: survey.hugePages }),
   };
 }
 
@@ -240,6 +241,7 @@ function observationOf(vm: VmSurvey, at: string, rates: VmRates): VmObservation 
     macs: vm.macs,
     persistent: vm.persistent,
     ...(vm.hasHugePages === true ? hugePages : undefined),
+    ...(vm.hugePageKiB === undefined ? undefined : { hugePageKiB: vm.hugePageKiB }),
     vcpus: vm.vcpus,
     cpuUsedRatio: rates.cpuUsedRatio,
     cpuWaitRatio: rates.cpuWaitRatio ?? null,
