@@ -22,6 +22,12 @@ export const maintenanceBody = z.strictObject({
     .describe(
       "Only for `preview` and `enter`: names or UUIDs of VMs that are shut down and started on another host if they cannot move while they run.",
     ),
+  keepTargets: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Only for `preview`: keeps to the targets of the last preview within ten minutes, as `enter` does. By default, they are chosen again.",
+    ),
   return: z
     .boolean()
     .default(false)

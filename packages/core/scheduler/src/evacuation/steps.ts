@@ -41,6 +41,7 @@ import type { Arrival, MoveEnd } from "./arrival.ts";
 import { passingObstacle, stayOptions, whyNowhere } from "./obstacle.ts";
 import { noPrediction, placeVms } from "../placement/place-vms.ts";
 import type { PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
+import { withShownTargets } from "../placement/shown-targets.ts";
 import { whyStays } from "./plan.ts";
 import { hasCurrentData } from "../host/availability.ts";
 
@@ -447,20 +448,18 @@ function chooseTargets(
     const vm = observer.vmOnHost(id);
     return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
   });
-  const shown = new Map(previewed.map(({ vm, target }) => [vm, target]));
   const failedOn = (vm: VmId): HostName | undefined => observer.lastTarget(waiting.get(vm));
+  const shown = previewed.filter(({ vm }) => failedOn(vm) === undefined);
   // Another host may do better than the host of the last failed attempt.
   const isLastChoice = (vm: VmId, target: HostName): boolean => target === failedOn(vm) || lastChoices.includes(target);
   const { moves, blocked, questions } = placeVms(
     leaving,
     () => new Rooms(snapshot, current, leaving),
-    (vm, target) => {
-      const accepted = failedOn(vm) === undefined ? shown.get(vm) : undefined;
-      if (accepted !== undefined && target !== accepted) return { checks: [notShown(target)], predicted: noPrediction };
+    withShownTargets(shown, (vm, target) => {
       const verdict = verdictOf(vm, target);
       const isRefused = !isBlocked(verdict?.checks ?? []) && waiting.get(vm)?.refusedBy?.includes(target) === true;
       return isRefused ? { checks: [observer.refusal(vm, target)], predicted: noPrediction } : verdict;
-    },
+    }),
     { isLastChoice },
   );
   const unchecked = questions.map(({ vm: { id, name }, target }): PlannedMove => ({
@@ -487,12 +486,5 @@ function chooseTargets(
     ),
   };
 }
-
-const notShown = (target: HostName): CheckResult => ({
-  rule: "plan.changed",
-  severity: "block",
-  subject: target,
-  message: `${target} was not in the accepted plan, so request the maintenance again for a new plan`,
-});
 
 const isNotAskedYet = ({ reach }: Snapshot["hosts"][number]): boolean => reach.kind === "not-asked-yet";

@@ -175,6 +175,11 @@ function blockedVm(vm: VmObservation, { fit, unfit }: Candidates, verdictOf: Ver
     host,
     checks: verdictOf(vm.id, host)?.checks.filter((check) => check.severity === "block") ?? [],
   }));
-  const candidates = [...refusing, ...unfit.map(({ host, check }) => ({ host, checks: [check] }))];
+  // The obstacle on the target of an accepted plan is the cause, so it comes first.
+  const isNotShown = ({ checks }: BlockedVm["candidates"][number]): number =>
+    Number(checks[0]?.rule === "plan.changed");
+  const candidates = [...refusing, ...unfit.map(({ host, check }) => ({ host, checks: [check] }))].toSorted(
+    (one, other) => isNotShown(one) - isNotShown(other),
+  );
   return { vm: vm.id, name: vm.name, candidates, why: whyNowhere(vm, candidates) };
 }

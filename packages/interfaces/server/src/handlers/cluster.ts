@@ -93,11 +93,11 @@ export function clusterHandlers({
       return { status: 200, body: { host: name, maintenance, evacuation, ...vms } };
     },
     "maintenance.change": async ({ params: { name }, body, caller, signal, note }) => {
-      const { action, return: isReturning, moveStopped: movesStopped, shutDown } = body;
+      const { action, return: isReturning, moveStopped: movesStopped, shutDown, keepTargets: keepsTargets } = body;
       switch (action) {
         case "preview": {
           note({ isDryRun: true });
-          const plan = await plane.hosts.previewEvacuation(name, signal, { movesStopped, shutDown });
+          const plan = await plane.hosts.previewEvacuation(name, signal, { movesStopped, shutDown, keepsTargets });
           return { status: 200, body: { action, plan } };
         }
         case "enter": {

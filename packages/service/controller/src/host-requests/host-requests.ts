@@ -17,7 +17,8 @@ import type {
   RememberedNames,
 } from "@trunkline/model";
 import { refuseReadOnly, uriOfHost, clusterOfHost, refuseManaged } from "@trunkline/ports";
-import type { CutOffHost } from "@trunkline/scheduler";
+import { withShownTargets } from "@trunkline/scheduler";
+import type { CutOffHost, VerdictOf } from "@trunkline/scheduler";
 import { readHostSystem } from "../discovery/host-system.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { PowerControlRequests } from "./power-control-requests.ts";
@@ -109,8 +110,13 @@ export class HostRequests implements HostPlane {
   ): Promise<EvacuationPlan> {
     uriOfHost(this.#options.world, host);
     await this.#options.cluster.observe(signal);
-    const plan = await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
-    this.#options.maintenance.previews.add(host, plan.waves.flat());
+    const { maintenance } = this.#options;
+    const shown = (options.keepsTargets === true ? maintenance.previews.get(host) : undefined) ?? [];
+    const verdicts = (verdictOf: VerdictOf): VerdictOf => withShownTargets(shown, verdictOf);
+    const plan = await maintenance.preview(host, this.#possible(host, options), signal, { verdicts });
+    // A VM that has lost its target keeps it, so that the evacuation leaves the VM where this plan does.
+    const others = plan.waves.flat().filter(({ vm }) => !shown.some((move) => move.vm === vm));
+    maintenance.previews.add(host, [...shown, ...others]);
     return {
       ...(await completedPlan(this.#options, plan)),
       failoverCapacity: this.#options.failover?.capacityWithout(host, plan.waves.flat()),

@@ -10,10 +10,12 @@ import { batchId, listText, moveId, taskId, taskOfBatch, TrunklineError } from "
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
-import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "@trunkline/scheduler";
-import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
+import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch, withShownTargets } from "@trunkline/scheduler";
+import type { BatchInput, BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BatchPlane, BatchSpec } from "../plane/control-plane.ts";
+import { RecentPreviews } from "../state/recent-previews.ts";
+import type { PreviewedMoves } from "../state/recent-previews.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -24,6 +26,7 @@ import { endOf } from "./move-end.ts";
 import type { MoveQueue } from "./move-queue.ts";
 import { moveRequest } from "./move-request.ts";
 import { planMoves } from "./plan-moves.ts";
+import type { PlanInput } from "./plan-moves.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import type { WakeFor } from "../state/wake-for.ts";
 
@@ -49,11 +52,13 @@ export class BatchController implements BatchPlane {
   readonly #options: BatchControllerOptions;
   readonly #running: RunningBatches;
   readonly #runner: TaskRunner<BatchId, Batch>;
+  readonly #previews: RecentPreviews;
   readonly #refused = new Map<MoveId, string>();
 
   constructor(options: BatchControllerOptions) {
     this.#options = options;
     this.#running = options.batches;
+    this.#previews = new RecentPreviews(options.world.clock);
     this.#runner = new TaskRunner({
       clock: options.world.clock,
       log: options.log,
@@ -85,7 +90,12 @@ export class BatchController implements BatchPlane {
   async preview(spec: BatchSpec, signal: AbortSignal): Promise<BatchPlan> {
     await this.#options.cluster.observe(signal);
     const placed = placedRequests(this.#options.world, this.#options.snapshot(), spec);
-    return await this.#plan(placed, spec, "operator", signal);
+    const plan = await this.#plan(placed, spec, { origin: "operator", shown: [] }, signal);
+    const chosen = new Set(placed.flatMap(({ vm, target }) => (target === undefined ? [vm.id] : [])));
+    const shown = plan.steps.filter(({ vm }) => chosen.has(vm));
+    if (shown.length > 0) this.#previews.add(subjectOf(placed), shown);
+    else this.#previews.take(subjectOf(placed));
+    return plan;
   }
 
   async request(spec: BatchSpec, actor: string, signal: AbortSignal, cause: BatchCause = {}): Promise<Batch> {
@@ -93,13 +103,17 @@ export class BatchController implements BatchPlane {
     const { world, snapshot, outlivesProcess } = this.#options;
     const placed = placedRequests(world, snapshot(), spec);
     for (const { vm } of placed) refuseReadOnly(world, vm.host);
-    const plan = await this.#plan(placed, spec, cause.origin ?? "operator", signal);
+    const { origin = "operator" } = cause;
+    const shown = (origin === "operator" ? this.#previews.get(subjectOf(placed)) : undefined) ?? [];
+    const plan = await this.#plan(placed, spec, { origin, shown }, signal);
     const waiting = plan.blocked.filter(({ wakes }) => wakes !== undefined);
     if (waiting.length > 0)
       throw await this.#options.wakeFor(
         waiting.flatMap(({ wakes }) => wakes ?? []),
         listText(waiting.map(({ name }) => name)),
       );
+    // Also before a refusal, so that the next request gets a new plan.
+    this.#previews.take(subjectOf(placed));
     const id = batchId(world.random.uuid());
     const request = { ...cause, id, requestedBy: actor, requestedAt: world.clock.timestamp(), outlivesProcess };
     const batch = batchOf(spec, plan, placed, request);
@@ -209,12 +223,17 @@ export class BatchController implements BatchPlane {
   async #plan(
     placed: readonly PlacedSpec[],
     { options, copiesDisks }: BatchSpec,
-    origin: MoveOrigin,
+    { origin, shown }: { readonly origin: MoveOrigin; readonly shown: PreviewedMoves },
     signal: AbortSignal,
   ): Promise<BatchPlan> {
     const { context, unfinished, cluster } = this.#options;
     const chosen = placed.filter(({ target }) => target === undefined);
     if (chosen.length > 0) await cluster.preparePlacement();
+    const asked = (input: PlanInput): BatchInput => ({
+      ...input,
+      specs: placed,
+      verdictOf: withShownTargets(shown, input.verdictOf),
+    });
     return await planMoves(
       {
         ...context(),
@@ -225,11 +244,18 @@ export class BatchController implements BatchPlane {
       },
       { options, origin },
       {
-        questions: (input) => batchQuestions({ ...input, specs: placed }),
-        plan: (input) => planBatch({ ...input, specs: placed }),
+        questions: (input) => batchQuestions(asked(input)),
+        plan: (input) => planBatch(asked(input)),
         movesOf: ({ steps }) => steps,
       },
       signal,
     );
   }
 }
+
+/** A request follows a dry run with the same VMs and the same requested targets. */
+const subjectOf = (placed: readonly PlacedSpec[]): string =>
+  placed
+    .map(({ vm, target = "" }) => `${vm.id} ${vm.host} ${target}`)
+    .toSorted()
+    .join();

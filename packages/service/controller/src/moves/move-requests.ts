@@ -30,6 +30,7 @@ import type { VerdictOptions } from "./planned-verdict.ts";
 import { reportOf } from "./report.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { clusterOfMove, judgeManagedMove } from "./managed/judge-managed.ts";
+import { RecentPreviews } from "../state/recent-previews.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import type { WakeFor } from "../state/wake-for.ts";
 
@@ -49,6 +50,7 @@ export interface MoveRequestsOptions {
 export class MoveRequests implements MovePlane {
   readonly unfinished: UnfinishedMoves;
   readonly #options: MoveRequestsOptions;
+  #knownPreviews: RecentPreviews | undefined;
 
   constructor(options: MoveRequestsOptions) {
     this.#options = options;
@@ -58,7 +60,7 @@ export class MoveRequests implements MovePlane {
   async request(spec: MoveSpec, actor: string, signal = this.#options.stopSignal): Promise<MoveView> {
     const { cluster, intents, moves } = this.#options;
     cluster.requireReady();
-    const request = await this.#requestOf(spec, actor, signal, this.#options.wakeFor);
+    const request = this.#comparedWithPreview(await this.#requestOf(spec, actor, signal, this.#options.wakeFor));
     intents.refuseArrival(request.target);
     this.#refuseUnsettled(request.vm);
     await moves.request(request, spec.queue === true);
@@ -68,6 +70,7 @@ export class MoveRequests implements MovePlane {
   async preview(spec: MoveSpec, signal: AbortSignal): Promise<MovePreview> {
     await this.#options.cluster.observe(signal);
     const asked = await this.#requestOf(spec, "preview", signal);
+    if (asked.choice !== undefined) this.#previews.add(asked.vm, [asked]);
     if (asked.manager !== undefined)
       await clusterOfMove(this.#options.context().world, asked).refresh(asked.manager.vm);
     const { world, store, ...context } = this.#options.context();
@@ -168,6 +171,19 @@ export class MoveRequests implements MovePlane {
     if (spec.target === undefined) await cluster.preparePlacement();
     const asked = { by, origin: "operator", outlivesProcess } as const;
     return await requestWithTarget({ ...context(), arrivals: this.unfinished.all(), wakeFor }, spec, asked, signal);
+  }
+
+  /** The targets that dry runs have chosen, by VM. */
+  get #previews(): RecentPreviews {
+    return (this.#knownPreviews ??= new RecentPreviews(this.#options.context().world.clock));
+  }
+
+  #comparedWithPreview(request: MoveRequest): MoveRequest {
+    const { vm, target, choice } = request;
+    const shown = this.#previews.take(vm)?.[0]?.target ?? target;
+    if (choice === undefined || shown === target) return request;
+    const [reason = "it is no longer a candidate"] = choice.others.find(({ host }) => host === shown)?.why ?? [];
+    return { ...request, choice: { ...choice, why: `${choice.why}; the dry run showed ${shown} (${reason})` } };
   }
 
   /** @throws move.unsettled. */

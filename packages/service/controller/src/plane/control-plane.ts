@@ -124,6 +124,8 @@ export interface MaintenanceOptions {
   readonly movesStopped?: boolean;
   /** Names or UUIDs of VMs that are shut down and started on another host if they cannot move while they run. */
   readonly shutDown?: readonly string[];
+  /** For a preview: keeps to the targets of the last one, as the evacuation would. Default: chooses them again. */
+  readonly keepsTargets?: boolean;
 }
 
 export interface BatchSpec {

@@ -23,9 +23,13 @@ export class RecentPreviews {
     this.#shown.set(subject, { atMs: this.#clock.nowMs(), moves: moves.map(({ vm, target }) => ({ vm, target })) });
   }
 
-  take(subject: string): PreviewedMoves | undefined {
+  get(subject: string): PreviewedMoves | undefined {
     this.#expire();
-    const moves = this.#shown.get(subject)?.moves;
+    return this.#shown.get(subject)?.moves;
+  }
+
+  take(subject: string): PreviewedMoves | undefined {
+    const moves = this.get(subject);
     this.#shown.delete(subject);
     return moves;
   }

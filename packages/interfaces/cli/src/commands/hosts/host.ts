@@ -272,7 +272,7 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
   const entered = await withClient(options, acting, async (access): Promise<Entered> => {
     const { client, isEmbedded } = access;
     const request = { moveStopped: options.leaveStopped !== true, shutDown: options.shutDown };
-    const plan = await planOf(client, name, request);
+    const plan = await planOf(client, name, { ...request, keepTargets: options.dryRun !== true });
     if (plan.failoverCapacity?.state === "bad")
       note(`warning: while ${name} is in maintenance: ${plan.failoverCapacity.summary}`);
     const { manager } = await client.call("hosts.show", { params: { name: plan.host } }, { signal: requestTimeout() });
@@ -317,7 +317,11 @@ interface Entered {
   readonly evacuation?: Evacuation;
 }
 
-async function planOf(client: Client, name: string, request: EvacuationRequest): Promise<EvacuationPlan> {
+async function planOf(
+  client: Client,
+  name: string,
+  request: EvacuationRequest & { readonly keepTargets: boolean },
+): Promise<EvacuationPlan> {
   const input = { params: { name: hostName(name) }, body: { action: "preview" as const, ...request } };
   const answer = await client.call("maintenance.change", input, { signal: requestTimeout("long") });
   if (answer.action !== "preview") throw new TypeError("the controller returned an unexpected answer");
