@@ -13,6 +13,8 @@ export type { BulkChoice } from "./batch/bulk.ts";
 export { batchQuestions, planBatch } from "./batch/plan.ts";
 export type { BatchInput, PlacedSpec } from "./batch/plan.ts";
 export { withShownTargets } from "./placement/shown-targets.ts";
+export { diskClaims } from "./placement/claims.ts";
+export type { Claim } from "./placement/claims.ts";
 export { Rooms, candidatesFor } from "./placement/rooms.ts";
 export { firstPlaceOf } from "./evacuation/first-place.ts";
 export type { BulkPace } from "./batch/bulk-duration.ts";

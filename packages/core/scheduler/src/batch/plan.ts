@@ -6,6 +6,7 @@
  * INVARIANTS
  * - However the moves of the plan end, no host needs more memory than it has, as long as each move starts after those
  *   in its `after` and `roomAfter`.
+ * - No storage pool gets more than it has room for, and no path gets two disks.
  * - The order in which VMs are listed has no effect.
  */
 import type { PathFinder } from "@trunkline/fabric";
@@ -174,9 +175,10 @@ function withTargets(
 ): { readonly going: readonly MovingVm[]; readonly questions: readonly PlacementQuestion[] } {
   const questions: PlacementQuestion[] = [];
   const going: MovingVm[] = [];
-  const settle = (spec: PlacedSpec, target: HostName, reason: string): void => {
+  const settle = (spec: PlacedSpec, target: HostName, reason: string, isCopied = false): void => {
     const { vm, after } = spec;
-    const verdict = verdictOf(vm.id, target);
+    const judged = verdictOf(vm.id, target);
+    const verdict = (isCopied ? judged?.withCopy : undefined) ?? judged;
     if (verdict === undefined) {
       questions.push({ vm, target });
       blocked.add(vm, `it has not been checked yet whether ${target} can take ${vm.name}`);
@@ -188,6 +190,7 @@ function withTargets(
     else blocked.add(vm, first.message, [{ host: target, checks: blocks }]);
   };
   for (const spec of specs) if (spec.target !== undefined) settle(spec, spec.target, "requested");
+  const requested = going.flatMap(({ verdict }) => verdict.claims ?? []);
   const free = specs.filter(({ target }) => target === undefined);
   const roomsOf = (): Rooms => {
     const rooms = new Rooms(
@@ -196,6 +199,7 @@ function withTargets(
       specs.map(({ vm }) => vm),
     );
     for (const { vm, target } of specs) if (target !== undefined) rooms.place(vm, target);
+    rooms.claims.take(requested);
     return rooms;
   };
   const placement = placeVms(
@@ -212,9 +216,9 @@ function withTargets(
     const spec = free.find(({ vm }) => vm.id === one.vm);
     if (spec !== undefined) blocked.add(spec.vm, one.why, one.candidates, one.wakes);
   }
-  for (const { vm: id, target, reason } of placement.moves) {
+  for (const { vm: id, target, reason, copiedDiskBytes } of placement.moves) {
     const spec = free.find(({ vm }) => vm.id === id);
-    if (spec !== undefined) settle(spec, target, reason);
+    if (spec !== undefined) settle(spec, target, reason, copiedDiskBytes !== undefined);
   }
   return { going, questions };
 }
@@ -244,9 +248,11 @@ function ordered(
     });
   };
   const withClaims = (leg: Leg): Leg => {
-    const vm = byVm.get(leg.vm)?.vm;
-    if (vm === undefined) return leg;
-    return { ...leg, claims: rooms.pageClaimsOn(vm, leg.target), releases: rooms.pageClaimsOn(vm, leg.source) };
+    const one = byVm.get(leg.vm);
+    if (one === undefined) return leg;
+    const disks = (leg.isLast ? one.verdict : verdictOf(leg.vm, leg.target))?.claims ?? [];
+    const claims = [...rooms.pageClaimsOn(one.vm, leg.target), ...disks];
+    return { ...leg, claims, releases: rooms.pageClaimsOn(one.vm, leg.source) };
   };
   for (;;) {
     const legs = withoutOrphans(going, blocked).map((one) => ({
@@ -260,8 +266,9 @@ function ordered(
       if (vm !== undefined && verdictOf(id, target) === undefined) questions.push({ vm, target });
     }
     if (ordering.stuck.length === 0) return ordering.order;
-    const texts = ordering.stuck.map((leg) => ({ leg, why: whyStuck(leg, ordering, memory) }));
-    for (const { leg, why } of texts) blocked.add({ id: leg.vm, name: leg.name }, why);
+    const texts = ordering.stuck.map((leg) => ({ leg, ...whyStuck(leg, ordering, memory) }));
+    for (const { leg, why, check } of texts)
+      blocked.add({ id: leg.vm, name: leg.name }, why, check && [{ host: leg.target, checks: [check] }]);
   }
 }
 
@@ -385,21 +392,25 @@ const throughHost = (leg: Leg, host: HostName): readonly Leg[] => [
 const vmsIn = (legs: readonly Leg[]): number => new Set(legs.map(({ vm }) => vm)).size;
 
 /** Explains why a move of a batch fits into no order. */
-function whyStuck(leg: Leg, { order, stuck }: Ordering, before: HostMemory): string {
+function whyStuck(
+  leg: Leg,
+  { order, stuck }: Ordering,
+  before: HostMemory,
+): { readonly why: string; readonly check?: CheckResult } {
   const { name, target, memoryMiB } = leg;
   const awaited = stuck.find(({ vm, isLast }) => isLast && leg.after.includes(vm));
-  if (awaited !== undefined) return `it depends on ${awaited.name}, which cannot be migrated`;
+  if (awaited !== undefined) return { why: `it depends on ${awaited.name}, which cannot be migrated` };
   const memory = before.copy();
   for (const done of order) {
     memory.arrive(done);
     memory.depart(done);
   }
   const refusal = memory.claims.refusal(leg.claims ?? [], `${name} needs`);
-  if (refusal !== undefined) return refusal.message;
+  if (refusal !== undefined) return { why: refusal.message, check: refusal };
   const leftMiB = Math.max(0, memory.leftMiB(target));
   const needs = `${name} needs ${memoryMiB} MiB on ${target}, which has ${leftMiB} MiB left`;
   const leavers = stuck.filter(({ source, vm }) => source === target && vm !== leg.vm);
-  if (leavers.length === 0) return `${needs} after all planned arrivals`;
+  if (leavers.length === 0) return { why: `${needs} after all planned arrivals` };
   const names = leavers.map((one) => `${one.name} has left for ${one.target}`).join(" and ");
-  return `${needs} until ${names}, which also waits for memory; no other host has room for a detour`;
+  return { why: `${needs} until ${names}, which also waits for memory; no other host has room for a detour` };
 }

@@ -15,7 +15,8 @@ export interface EvacuationInput extends Omit<BatchInput, "specs"> {
 export function planEvacuation(input: EvacuationInput): EvacuationPlan {
   const { steps, waves, blocked, predictedMs, network } = planBatch(asBatch(input));
   const moveOf = ({ vm, name, target, predicted, reason, isOff, copiedDiskBytes }: PlannedMove): PlannedMove => {
-    const { diskMoves, shutsDown } = input.verdictOf(vm, target) ?? {};
+    const verdict = input.verdictOf(vm, target);
+    const { diskMoves, shutsDown } = (copiedDiskBytes === undefined ? undefined : verdict?.withCopy) ?? verdict ?? {};
     return { vm, name, target, predicted, reason, isOff, copiedDiskBytes, diskMoves, shutsDown };
   };
   const leaving = leavingVms(input);

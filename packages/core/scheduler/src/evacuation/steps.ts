@@ -448,13 +448,23 @@ function chooseTargets(
     const vm = observer.vmOnHost(id);
     return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
   });
+  // The checks of the waiting VMs may be older than these copies, and do not count queued ones.
+  const begun = entries.flatMap((entry) => {
+    const verdict = entry.target === null ? undefined : verdictOf(entry.vm, entry.target);
+    if (busy.has(entry.vm)) return (verdict?.withCopy ?? verdict)?.claims ?? [];
+    return observer.isBusy(entry) ? (verdict?.claims ?? []) : [];
+  });
   const failedOn = (vm: VmId): HostName | undefined => observer.lastTarget(waiting.get(vm));
   const shown = previewed.filter(({ vm }) => failedOn(vm) === undefined);
   // Another host may do better than the host of the last failed attempt.
   const isLastChoice = (vm: VmId, target: HostName): boolean => target === failedOn(vm) || lastChoices.includes(target);
   const { moves, blocked, questions } = placeVms(
     leaving,
-    () => new Rooms(snapshot, current, leaving),
+    () => {
+      const rooms = new Rooms(snapshot, current, leaving);
+      rooms.claims.take(begun);
+      return rooms;
+    },
     withShownTargets(shown, (vm, target) => {
       const verdict = verdictOf(vm, target);
       const isRefused = !isBlocked(verdict?.checks ?? []) && waiting.get(vm)?.refusedBy?.includes(target) === true;

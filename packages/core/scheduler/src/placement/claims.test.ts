@@ -1,5 +1,5 @@
-/** Every planner adds up huge pages. Each test has a healthy twin with enough of them. */
-import { hostName } from "@trunkline/model";
+/** Every planner adds up its claims. Each test has a healthy twin with enough for all VMs. */
+import { hostName, moveId } from "@trunkline/model";
 import type { HostObservation, Snapshot, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { planBalance } from "../balance/plan.fixture.ts";
@@ -9,6 +9,8 @@ import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts
 import { beginEvacuation, nextEvacuationSteps } from "../evacuation/steps.ts";
 import { planFailover } from "../failover/plan-failover.ts";
 import { failoverReserve } from "../failover/reserve.ts";
+import { diskClaims } from "./claims.ts";
+import type { VerdictOf } from "./place-vms.ts";
 import { candidatesFor } from "./rooms.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
@@ -129,5 +131,46 @@ describe("the huge pages of a host", () => {
     const hosts = [paged("h1", 12), host("h2", 65_536)];
     expect(failoverReserve(snapshot(hosts, four), 1).verdict.summary).toBe("the huge pages of h2 are unknown");
     expect(failoverReserve(snapshot(hosts, ["vm1 h1 3072"]), 1).verdict.state).toBe("good");
+  });
+});
+
+describe("two VMs whose disks are copied", () => {
+  const hosts = ["h1", "h2", "h3"].map((name) => host(name, 65_536));
+  const pair = [vm("vm1 h1 1024"), vm("vm2 h1 1024")];
+  const copying =
+    (hasOneName: boolean, isShared = false): VerdictOf =>
+    (id, target) => {
+      const room = { storage: isShared ? "nfs" : target, pool: "fast", availableBytes: 100, bytes: isShared ? 60 : 1 };
+      const paths = [`/fast/${hasOneName ? "disk" : id}.qcow2`];
+      return { ...passes, claims: diskClaims({ ...room, host: target, paths }) };
+    };
+  const blockedIn = (targets: readonly string[], judge: VerdictOf): readonly string[] => {
+    const specs = pair.map((one, at) => ({ vm: one, target: hostName(targets[at] ?? ""), after: [] }));
+    const { blocked } = planBatch({ specs, snapshot: snapshot(hosts, pair), arrivals: [], verdictOf: judge });
+    return blocked.map(({ why }) => why);
+  };
+
+  it("do not get one path in a batch", () => {
+    expect(blockedIn(["h2", "h2"], copying(true))).toEqual([
+      "vm2 needs the path /fast/disk.qcow2 on h2, to which the plan copies another disk",
+    ]);
+    expect(blockedIn(["h2", "h2"], copying(false))).toEqual([]);
+    expect(blockedIn(["h2", "h3"], copying(true))).toEqual([]);
+  });
+
+  it("share the room of a pool that their two targets share", () => {
+    expect(blockedIn(["h2", "h3"], copying(false, true))).toHaveLength(1);
+  });
+
+  it.each([
+    [true, 0],
+    [false, 1],
+  ])("of one name (%s) are requested beside each other %i times in an evacuation", (hasOneName, count) => {
+    const two = snapshot(hosts.slice(0, 2), pair);
+    const first = pair
+      .slice(0, 1)
+      .map(({ id }) => ({ id: moveId("m1"), vm: id, target: h2, memoryMiB: 1_024, end: null }));
+    const evacuation = beginEvacuation(h1, "admin", two.takenAt);
+    expect(nextEvacuationSteps(evacuation, two, first, copying(hasOneName)).request).toHaveLength(count);
   });
 });

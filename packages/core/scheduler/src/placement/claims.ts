@@ -1,9 +1,10 @@
 /**
- * Adds up what the moves of a plan take besides ordinary memory, such as the huge pages of one size on one host. Pure.
- * Ordinary memory has its own sums, because it may be overcommitted.
+ * Adds up what the moves of a plan take besides ordinary memory: huge pages of each size, room in storage pools, and
+ * paths. Pure. Ordinary memory has its own sums, because it may be overcommitted.
  */
-import { hugePageSizeKiB, memoryText } from "@trunkline/model";
-import type { CheckResult, HostObservation, VmObservation } from "@trunkline/model";
+import { roomFix } from "@trunkline/migration";
+import { hugePageSizeKiB, memoryText, sizeText } from "@trunkline/model";
+import type { CheckResult, HostName, HostObservation, VmObservation } from "@trunkline/model";
 
 export interface Supply {
   /** Equal for all claims that compete with each other. */
@@ -93,4 +94,41 @@ export function pageClaims(vm: PagedVm, { name, figures }: HostObservation): rea
   };
   const pageMiB = (pageKiB ?? 1024) / 1024;
   return [{ supply, amount: Math.ceil(vm.memoryMiB / pageMiB) * pageMiB }];
+}
+
+export interface DiskNeeds {
+  readonly host: HostName;
+  readonly pool: string;
+  /** Equal for all pools that share their free space, on any host. */
+  readonly storage: string;
+  /** Free space without the reserve. */
+  readonly availableBytes: number;
+  readonly bytes: number;
+  readonly paths: readonly string[];
+}
+
+/** A path is a supply for one disk. No move releases these claims, because the old images stay. */
+export function diskClaims({ host, pool, storage, availableBytes, bytes, paths }: DiskNeeds): readonly Claim[] {
+  const about = { severity: "block", subject: host } as const;
+  const room: Supply = {
+    key: `room ${storage}`,
+    size: availableBytes,
+    refusal: (who, needed, left) => ({
+      ...about,
+      rule: "disk-room",
+      message: `the storage pool ${pool} of ${host} has ${sizeText(left)} left after all planned copies, but ${who} ${sizeText(needed)}`,
+      fix: roomFix(host, pool),
+    }),
+  };
+  const supplyAt = (path: string): Supply => ({
+    key: `path ${storage} ${path}`,
+    size: 1,
+    refusal: (who) => ({
+      ...about,
+      rule: "disk-copy",
+      message: `${who} the path ${path} on ${host}, to which the plan copies another disk`,
+      fix: "move one of the disks to another storage pool",
+    }),
+  });
+  return [...paths.map((path) => ({ supply: supplyAt(path), amount: 1 })), { supply: room, amount: bytes }];
 }

@@ -18,6 +18,8 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
+import { Claims, noClaims } from "./claims.ts";
+import type { Claim } from "./claims.ts";
 import type { Candidate, Candidates, Group, Placing, Rooms } from "./rooms.ts";
 import { isBlockedEverywhere, whyNowhere } from "../evacuation/obstacle.ts";
 import { choiceText, provenFirst } from "./choice.ts";
@@ -32,6 +34,10 @@ export interface MoveVerdict {
   readonly copiedDiskBytes?: number;
   /** Set if these disks must first move to storage that the target shares. */
   readonly diskMoves?: PlannedMove["diskMoves"];
+  /** Room and paths that the copies of the disks take. */
+  readonly claims?: readonly Claim[] | undefined;
+  /** With `diskMoves`: the verdict for a copy with the VM, which a plan uses if the shared storage has no room left. */
+  readonly withCopy?: MoveVerdict | undefined;
   /** Set if the VM moves only after its guest was shut down. */
   readonly shutsDown?: true;
   /** Checks for a start on the target after a shutdown. Only for a running VM that cannot move. */
@@ -91,13 +97,23 @@ export function placeVms(
 function placeAll(
   vms: readonly VmObservation[],
   rooms: Rooms,
-  { verdictOf, isLastChoice, isUnlikely }: HostOrder & { readonly verdictOf: VerdictOf },
+  { verdictOf: aloneOf, isLastChoice, isUnlikely }: HostOrder & { readonly verdictOf: VerdictOf },
   placing: Placing,
 ): Placement {
+  const names = new Map(vms.map(({ id, name }) => [id, name]));
+  const verdictOf: VerdictOf = (vm, target) => afterClaims(aloneOf(vm, target), rooms.claims, names.get(vm));
+  const isOpen = (group: Group, host: HostName): boolean => {
+    const taken = group.length === 1 ? undefined : new Claims(rooms.claims);
+    return group.every(({ id, name }) => {
+      const verdict = afterClaims(aloneOf(id, host), taken ?? rooms.claims, name);
+      taken?.take(verdict?.claims ?? noClaims);
+      return !isBlocked(verdict?.checks ?? []);
+    });
+  };
   // A move without a result counts as possible, so that its question is asked.
   const openTo = (group: Group, hosts: readonly Candidate[]): readonly Candidate[] =>
     avoiding(
-      hosts.filter(({ host }) => group.every(({ id }) => !isBlocked(verdictOf(id, host)?.checks ?? []))),
+      hosts.filter(({ host }) => isOpen(group, host)),
       (host) => group.some(({ id }) => isUnlikely?.(id, host) === true),
     );
   const moves: PlannedMove[] = [];
@@ -129,6 +145,7 @@ function placeAll(
     for (const vm of group) {
       rooms.place(vm, target);
       const verdict = verdictOf(vm.id, target);
+      rooms.claims.take(verdict?.claims ?? noClaims);
       if (verdict === undefined) questions.push({ vm, target });
       else {
         const { predicted, copiedDiskBytes, diskMoves, shutsDown } = verdict;
@@ -140,6 +157,15 @@ function placeAll(
   const choices = (group: Group): number => openTo(group, rooms.candidatesFor(group, placing).fit).length;
   for (const group of hardestFirst(groupsOf(vms, rooms.ruleIndex.holding()), choices)) place(group);
   return { moves, blocked, questions };
+}
+
+/** Returns the verdict of a move beside the moves that are planned already. */
+function afterClaims(verdict: MoveVerdict | undefined, taken: Claims, name = "the VM"): MoveVerdict | undefined {
+  if (verdict?.claims === undefined || isBlocked(verdict.checks)) return verdict;
+  const refusal = taken.refusal(verdict.claims, `${name} needs`);
+  if (refusal === undefined) return verdict;
+  const other = afterClaims(verdict.withCopy, taken, name);
+  return other === undefined || isBlocked(other.checks) ? { ...verdict, checks: [refusal, ...verdict.checks] } : other;
 }
 
 function avoiding(hosts: readonly Candidate[], isAvoided: (host: HostName) => boolean): readonly Candidate[] {

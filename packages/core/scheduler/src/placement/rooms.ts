@@ -66,9 +66,10 @@ export function candidatesFor(vm: VmObservation, snapshot: Snapshot, arrivals: r
 
 export class Rooms {
   readonly ruleIndex: RuleIndex;
+  /** Has the huge pages of all VMs. Callers add the claims of disks, which only the checks of a move know. */
+  readonly claims = new Claims();
   readonly #reservations: HostReservations;
   readonly #rooms = new Map<HostName, Room>();
-  readonly #claims = new Claims();
   readonly #newCosts: () => HostCosts;
   #knownCosts: HostCosts | undefined;
 
@@ -78,7 +79,7 @@ export class Rooms {
     const vmsOn = grouped(running, ({ host }) => host);
     for (const host of snapshot.hosts.toSorted((left, right) => (left.name < right.name ? -1 : 1)))
       this.#rooms.set(host.name, roomOf(host, vmsOn.get(host.name) ?? []));
-    for (const vm of running) this.#claims.take(this.pageClaimsOn(vm, vm.host));
+    for (const vm of running) this.claims.take(this.pageClaimsOn(vm, vm.host));
     const hosts = [...this.#rooms.values()].map(({ host }) => host);
     this.ruleIndex = new RuleIndex(snapshot, arrivals);
     this.#reservations = new HostReservations({ ...snapshot, hosts }, arrivals);
@@ -143,7 +144,7 @@ export class Rooms {
   memory(): HostMemory {
     const known = [...this.#rooms].filter(([, { host }]) => host.figures !== null);
     const left = new Map(known.map(([host, { capacityMiB, freeMiB }]) => [host, { capacityMiB, freeMiB }]));
-    return new HostMemory(left, this.#claims);
+    return new HostMemory(left, this.claims);
   }
 
   pageClaimsOn(vm: PagedVm, host: HostName): readonly Claim[] {
@@ -207,7 +208,7 @@ export class Rooms {
     const needs = together.length === 1 ? "needs" : "and the VMs that must be together with it need";
     if (leftMiB(room) >= neededMiB) {
       const pages = pageClaimsOf(together, room);
-      return pages.length === 0 ? undefined : this.#claims.refusal(pages, `${group[0].name} ${needs}`);
+      return pages.length === 0 ? undefined : this.claims.refusal(pages, `${group[0].name} ${needs}`);
     }
     return {
       rule: "memory-fits",
@@ -223,7 +224,7 @@ export class Rooms {
     const ordinaryLeftMiB = leftMiB(room) - sumOf(vms, ordinaryMemoryMiB);
     const memoryRatio = 1 - ordinaryLeftMiB / room.sizeMiB;
     const [pages] = pageClaimsOf(vms, room);
-    const memoryLeftMiB = pages === undefined ? ordinaryLeftMiB : this.#claims.left(pages.supply) - pages.amount;
+    const memoryLeftMiB = pages === undefined ? ordinaryLeftMiB : this.claims.left(pages.supply) - pages.amount;
     const { cpuRatio, load, network, detour } = this.#costs.of(vms, host, memoryRatio);
     const ruleCost = sumOf(vms, ({ id }) => this.ruleIndex.costOf(id, host));
     return { host, memoryLeftMiB, memoryRatio, ruleCost, cpuRatio, load, network, detour };
@@ -233,7 +234,7 @@ export class Rooms {
     const room = this.#rooms.get(target);
     if (room === undefined) return;
     const memoryMiB = sign * ordinaryMemoryMiB(vm);
-    this.#claims[sign === 1 ? "take" : "release"](pageClaims(vm, room.host));
+    this.claims[sign === 1 ? "take" : "release"](pageClaims(vm, room.host));
     room.capacityMiB -= memoryMiB;
     room.freeMiB -= memoryMiB;
     room.isWaking = true;

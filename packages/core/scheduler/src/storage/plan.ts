@@ -45,6 +45,8 @@ export interface StorageState {
   readonly disks: readonly PlannedDisk[];
   /** Reasons against disk moves, by `placeKey`. */
   readonly refused: ReadonlyMap<string, string>;
+  /** The room that checked disk moves need, by `placeKey`. A copy also has the data of the image's backing files. */
+  readonly neededBytes?: ReadonlyMap<string, number>;
 }
 
 export interface SpaceThresholds {
@@ -142,7 +144,7 @@ class Rooms {
       const space = this.#spaces.get(pool.space);
       if (space === undefined || this.#state.refused.has(placeKey(disk, pool.id))) return [];
       const { capacityBytes, growthBytesPerDay } = space;
-      const free = (this.#free.get(space.id) ?? 0) - disk.heldBytes;
+      const free = (this.#free.get(space.id) ?? 0) - this.#neededBytes(disk, pool.id);
       const ratio = 1 - free / Math.max(1, capacityBytes);
       const isTooFull =
         free < capacityBytes * limits.reserveRatio || ratio > atMostRatio || free < growthBytesPerDay * days;
@@ -160,13 +162,17 @@ class Rooms {
     });
     return refusals.length > 0
       ? refusals.join("; ")
-      : `${countText(others.length, "other storage pool")} of ${disk.host} without room for ${sizeText(disk.heldBytes)}`;
+      : `${countText(others.length, "other storage pool")} of ${disk.host} without room for ${sizeText(Math.max(...others.map(({ id }) => this.#neededBytes(disk, id))))}`;
   }
 
   move(disk: PlannedDisk, { id, space, name }: PlannedPool): StorageMove {
     const { vm, vmName, host, target, pool, heldBytes } = disk;
-    this.#free.set(space, (this.#free.get(space) ?? 0) - heldBytes);
+    this.#free.set(space, (this.#free.get(space) ?? 0) - this.#neededBytes(disk, id));
     return { vm, vmName, host, target, from: pool, to: id, toName: name, bytes: heldBytes };
+  }
+
+  #neededBytes(disk: PlannedDisk, pool: string): number {
+    return this.#state.neededBytes?.get(placeKey(disk, pool)) ?? disk.heldBytes;
   }
 
   #others({ host, pool }: PlannedDisk): readonly PlannedPool[] {

@@ -1,3 +1,4 @@
+import type { CopyNeeds } from "@trunkline/migration";
 import { TrunklineError, isBlocked } from "@trunkline/model";
 import type { HostName, PlannedMove, VmObservation } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
@@ -8,6 +9,7 @@ import type { HostPool } from "./inspect-pools.ts";
 
 export interface SharedPlaces {
   readonly diskMoves: NonNullable<PlannedMove["diskMoves"]>;
+  readonly needs: readonly CopyNeeds[];
   readonly totalMs: number;
 }
 
@@ -24,14 +26,16 @@ export async function findSharedPlaces(
 ): Promise<SharedPlaces | undefined> {
   const pools = await sharedPools(context, vm.host, target, signal);
   const diskMoves: SharedPlaces["diskMoves"][number][] = [];
+  const needs: CopyNeeds[] = [];
   let totalMs = 0;
   for (const disk of disks) {
     const found = await firstPlace(context, vm, disk, pools, signal);
     if (found === undefined) return undefined;
     diskMoves.push(found.move);
+    needs.push(found.needs);
     totalMs += found.totalMs;
   }
-  return { diskMoves, totalMs };
+  return { diskMoves, needs, totalMs };
 }
 
 /** The pool with the most free space is the first. */
@@ -58,11 +62,21 @@ async function firstPlace(
   disk: string,
   pools: readonly HostPool[],
   signal: AbortSignal,
-): Promise<{ readonly move: SharedPlaces["diskMoves"][number]; readonly totalMs: number } | undefined> {
+): Promise<
+  { readonly move: SharedPlaces["diskMoves"][number]; readonly needs: CopyNeeds; readonly totalMs: number } | undefined
+> {
   for (const { name: pool } of pools)
     try {
-      const { checks, plan, predicted } = await judgeDiskMove(context, vm, { disk, to: pool, by: "preview" }, signal);
-      if (!isBlocked(checks)) return { move: { disk, pool, bytes: plan.allocatedBytes }, totalMs: predicted.totalMs };
+      const { checks, plan, predicted, room } = await judgeDiskMove(
+        context,
+        vm,
+        { disk, to: pool, by: "preview" },
+        signal,
+      );
+      if (isBlocked(checks) || room === null) continue;
+      const { neededBytes: bytes, availableBytes } = room;
+      const needs = { pool, fileSystem: `pool ${pool}`, availableBytes, places: [plan.to], bytes };
+      return { move: { disk, pool, bytes: plan.allocatedBytes }, needs, totalMs: predicted.totalMs };
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof TrunklineError)) throw error;

@@ -36,13 +36,17 @@ const disk = (number: number, heldBytes: number) =>
 const view = { pools: [pool("images", 50), pool("fast", 900)], disks: [disk(1, 110), disk(2, 120), disk(3, 130)] };
 
 /** @param refused VM whose disk a check keeps in place. @param recent VM whose disk moved an hour ago. */
-function plans({ refused, recent }: { readonly refused?: number; readonly recent?: number } = {}) {
+function plans({
+  refused,
+  recent,
+  neededBytes,
+}: { readonly refused?: number; readonly recent?: number; readonly neededBytes?: number } = {}) {
   const requested: string[] = [];
   const diskMoves = {
     preview: async ({ vm }: { readonly vm: string }) =>
       refused !== undefined && vm === idOf(refused)
         ? { outcome: "refused", failure: { code: "move.refused", message: "a backup is running" } }
-        : { outcome: "ready", failure: null },
+        : { outcome: "ready", failure: null, room: { neededBytes } },
     request: async ({ vm, disk: target, to }: { readonly vm: string; readonly disk: string; readonly to: string }) => {
       if (vm === idOf(3)) throw new TrunklineError("vm.busy", "vm3 is being migrated");
       requested.push(`${vm.at(-1)} ${target} ${to}`);
@@ -102,4 +106,12 @@ it("a plan names a host that could not be read, unless it is in standby", async 
 it("no plan moves a disk into a pool that cannot create its image", async () => {
   const pools = [pool("images", 50), { ...pool("fast", 900), type: "zfs" }];
   expect((await plans().of.plan({ kind: "balance" }, { ...view, pools }, never)).moves).toEqual([]);
+});
+
+it.each([
+  [400, 2],
+  [200, 3],
+])("a drain adds up the %i bytes that the checks find for each copy", async (neededBytes, count) => {
+  const { moves, stays } = await plans({ neededBytes }).of.plan({ kind: "drain", host, pool: "images" }, view, never);
+  expect([moves.length, stays.length]).toEqual([count, 3 - count]);
 });

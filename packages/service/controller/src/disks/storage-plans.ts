@@ -108,27 +108,31 @@ export class StoragePlans {
   ): Promise<StorageDraft> {
     setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const refused = new Map<string, string>();
-    const accepted = new Set<string>();
+    const accepted = new Map<string, number>();
     for (;;) {
-      const draft = draftOf({ ...state, refused });
+      const draft = draftOf({ ...state, refused, neededBytes: accepted });
       const open = draft.moves.filter((move) => !accepted.has(placeKey(move, move.to)));
       const asked = open.slice(0, Math.min(limits.previewsAtOnce, limits.previews - accepted.size - refused.size));
       if (asked.length === 0) return draft;
-      const answers = await Promise.all(asked.map(async (move) => [move, await this.#whyNot(move, signal)] as const));
-      for (const [move, why] of answers)
-        if (why === undefined) accepted.add(placeKey(move, move.to));
-        else refused.set(placeKey(move, move.to), why);
+      const answers = await Promise.all(asked.map(async (move) => [move, await this.#check(move, signal)] as const));
+      for (const [move, answer] of answers)
+        if ("why" in answer) refused.set(placeKey(move, move.to), answer.why);
+        else accepted.set(placeKey(move, move.to), answer.neededBytes);
     }
   }
 
-  async #whyNot({ vm, target, toName }: StorageMove, signal: AbortSignal): Promise<string | undefined> {
+  async #check(
+    { vm, target, toName, bytes }: StorageMove,
+    signal: AbortSignal,
+  ): Promise<{ readonly neededBytes: number } | { readonly why: string }> {
     try {
       const spec = { vm, disk: target, to: toName, pause: true, priority: 0 };
-      const { outcome, failure } = await this.#options.diskMoves.preview(spec, signal);
-      return outcome === "ready" ? undefined : (failure?.message ?? "a check blocks the disk move");
+      const { outcome, failure, room } = await this.#options.diskMoves.preview(spec, signal);
+      if (outcome === "ready") return { neededBytes: room?.neededBytes ?? bytes };
+      return { why: failure?.message ?? "a check blocks the disk move" };
     } catch (error) {
       signal.throwIfAborted();
-      return messageOf(error);
+      return { why: messageOf(error) };
     }
   }
 

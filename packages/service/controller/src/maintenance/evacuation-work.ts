@@ -1,8 +1,8 @@
 import { isDiskMoveOver } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { EvacuatedVm, Evacuation, MoveId, Snapshot, VmId } from "@trunkline/model";
+import type { EvacuatedVm, Evacuation, HostName, MoveId, Snapshot, VmId } from "@trunkline/model";
 import type { JournalDiskMove, ServiceLog, Store, World } from "@trunkline/ports";
-import type { EvacuationDiskMove, KnownVerdicts, OtherWork, WantedMove } from "@trunkline/scheduler";
+import type { EvacuationDiskMove, EvacuationMove, KnownVerdicts, OtherWork, WantedMove } from "@trunkline/scheduler";
 import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
 import type { VmPlane } from "../plane/vm-plane.ts";
 
@@ -34,6 +34,8 @@ export class EvacuationWork {
   readonly #failures = new Map<VmId, readonly string[]>();
   /** Facts on which the known verdicts about a VM are based. */
   readonly #basis = new Map<VmId, string>();
+  /** The ended work of each host's evacuation at its last step. */
+  readonly #ended = new Map<HostName, ReadonlySet<MoveId>>();
 
   constructor(options: EvacuationWorkOptions) {
     this.#options = options;
@@ -60,11 +62,26 @@ export class EvacuationWork {
     return { id: diskMove, vm, end: { isCompleted: phase === "completed", why } };
   }
 
-  /** Verdicts about a VM are outdated when it was shut down, or when its disks have moved. */
-  forgetChanged(known: KnownVerdicts, { host, vms }: Evacuation, snapshot: Snapshot): void {
+  /**
+   * Verdicts about a VM are outdated when it was shut down, or when its disks have moved. Those that claim room in a
+   * storage pool are also outdated when another copy has ended, and are kept while the VM's own copy holds the claims.
+   * @param work the migrations and disk moves that the evacuation knows.
+   */
+  forgetChanged(
+    known: KnownVerdicts,
+    { host, vms }: Evacuation,
+    snapshot: Snapshot,
+    work: readonly (EvacuationMove | EvacuationDiskMove)[],
+  ): void {
+    const claiming = new Set([...known.all()].flatMap(({ vm, verdict }) => (verdict.claims === undefined ? [] : [vm])));
+    const open = work.filter(({ end }) => end === null);
+    const hasEnded = work.some(({ id, end }) => end !== null && this.#ended.get(host)?.has(id) !== true);
+    this.#ended.set(host, new Set(work.flatMap(({ id, end }) => (end === null ? [] : [id]))));
     const entries = new Map(vms.map((entry) => [entry.vm, entry]));
     for (const { id, power, host: place } of snapshot.vms) {
       if (place !== host) continue;
+      if (claiming.has(id) && open.some(({ vm }) => vm === id)) continue;
+      if (claiming.has(id) && hasEnded) known.forget(id);
       const { diskMove, keepsDisks } = entries.get(id) ?? {};
       const basis = [power, diskMove, keepsDisks].join(" ");
       if (this.#basis.has(id) && this.#basis.get(id) !== basis) known.forget(id);

@@ -397,7 +397,7 @@ export class MaintenanceController {
       for (const { vm, state, blockedSince } of vms)
         if (state === "waiting" && blockedSince !== undefined) known.forget(vm);
     }
-    this.#work.forgetChanged(known, evacuation, now.snapshot);
+    this.#work.forgetChanged(known, evacuation, now.snapshot, [...own, ...other.diskMoves]);
     const ways: EvacuationMethods = {
       shutDown: new Set(evacuation.shutDown),
       keepsDisks: new Set(vms.flatMap(({ vm, keepsDisks }) => (keepsDisks === true ? [vm] : []))),

@@ -4,7 +4,8 @@ import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembere
 import { KnownVerdicts } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
-import { copiedBytes } from "@trunkline/migration";
+import { copiedBytes, copyNeedsOf } from "@trunkline/migration";
+import { claimsOfCopies } from "../disks/plan-claims.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
 import { judgeMove } from "./judge-move.ts";
 import { judgeVm } from "./judge-vm.ts";
@@ -146,7 +147,9 @@ export function moveVerdicts(
     const isCopied = context.copiesDisks === true && blocks.some(isAboutDisk);
     const mayShare = isCopied && blocks.every(isAboutDisk) && holdsMemory(vm) && vm.allows === undefined;
     const shared = mayShare ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
-    const verdict = shared ?? (isCopied ? await ask({ ...options, copyStorage: "full" }) : plain);
+    const copied = isCopied ? await ask({ ...options, copyStorage: "full" }) : plain;
+    const verdict =
+      shared === undefined ? copied : { ...shared, withCopy: { ...copied, checks: withoutPlanned(copied.checks) } };
     if (origin === "operator") return verdict;
     const checks = withoutPlanned(verdict.checks);
     const { evacuation } = context;
@@ -186,6 +189,7 @@ async function withSharedPlaces(
     checks: checks.filter((check) => !blocks.includes(check)),
     predicted: { ...predicted, totalMs: predicted.totalMs + places.totalMs },
     diskMoves: places.diskMoves,
+    claims: await claimsOfCopies(context.world, vm.host, places.needs, "free", signal),
     network,
   };
 }
@@ -217,9 +221,14 @@ async function judgePlanned(
   const managed = judged.request.manager?.disks;
   const copiedDiskBytes =
     disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0) ?? (managed && copiedBytes(managed));
-  if (blockedForMs === undefined || context.waits !== true) return { checks, predicted, copiedDiskBytes, network };
+  const claims =
+    "facts" in judged
+      ? await claimsOfCopies(world, request.target, copyNeedsOf(judged.facts), "fixed", signal)
+      : undefined;
+  const verdict = { checks, predicted, copiedDiskBytes, claims, network };
+  if (blockedForMs === undefined || context.waits !== true) return verdict;
   const postponed = checks.map((check) => (isBlocked([check]) ? { ...check, severity: "warn" as const } : check));
-  return { checks: postponed, predicted, copiedDiskBytes, network };
+  return { ...verdict, checks: postponed };
 }
 
 async function refusalAsBlock(work: Promise<MoveVerdict>, target: HostName, signal: AbortSignal): Promise<MoveVerdict> {
