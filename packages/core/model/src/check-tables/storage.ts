@@ -65,7 +65,7 @@ export const storageTables = {
     ],
     "disk-failover": [
       warn(
-        "`--storage` takes a disk from shared to local storage, so no other host can restart the VM after a failure",
+        "a copy takes a disk from shared to local storage, so no other host can restart the VM after a failure",
         "a pool that other hosts share",
       ),
     ],

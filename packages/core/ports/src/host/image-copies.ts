@@ -82,5 +82,8 @@ export type ImageCopyState =
    * between hosts is complete only if both report this.
    */
   | { readonly kind: "ready" }
-  /** No copy holds the locks, so the new image may be outdated. `error` is absent if the copy did not fail. */
-  | { readonly kind: "none"; readonly error?: string | undefined };
+  /**
+   * No copy holds the locks, so the new image may be outdated. `error` is absent if the copy did not fail.
+   * `isUnconnected`: the hosts got no connection, so nothing was sent.
+   */
+  | { readonly kind: "none"; readonly error?: string | undefined; readonly isUnconnected?: true };

@@ -2,11 +2,11 @@
 import { diskCopiesOf, folderOf, known, predictStoppedMove, renamesWithCopies, unknown } from "@trunkline/migration";
 import type { Known, MoveFacts, PartTimes } from "@trunkline/migration";
 import { commandLine, defined } from "@trunkline/model";
-import type { CheckResult, DiskCopy, MoveRequest, StreamSecurity, TransferPlan } from "@trunkline/model";
+import type { CheckResult, DiskCopy, MoveRequest, StreamSecurity } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { sourceOfCopy } from "./copy/stopped-disks.ts";
+import { sourceOfCopy, whyNoDetour } from "./copy/stopped-disks.ts";
 import type { PlannedCopy } from "./judge-vm.ts";
 import { declaredBps, lowerOf } from "./plan-transfer.ts";
 
@@ -28,17 +28,16 @@ export async function planStoppedMove(
   const route = { rateBps: lowerOf(rateBps, declaredBps(world.inventory, facts)) };
   if (disks.length === 0) return { request, predicted: predictStoppedMove([], route), checks: [] };
   const { why, canLock } = await readRoute(world, request, facts, disks, tls !== "off", signal);
-  const planned = (more: Partial<TransferPlan>): MoveRequest => ({
+  const diskRoute = why === undefined ? "direct" : canLock ? "controller" : "controller-unlocked";
+  const targetAddress = why === undefined ? facts.migrationNetwork.targetAddress : undefined;
+  const copy = { disks, diskRoute, tls, ...defined({ rateBps, targetAddress }) } as const;
+  const planned: MoveRequest = {
     ...request,
-    plan: { mode: "precopy", maxDowntimeMs: 0, downtimeRises: false, disks, ...defined({ rateBps }), ...more },
-  });
-  if (why === undefined) {
-    const { targetAddress } = facts.migrationNetwork;
-    const direct = planned({ diskRoute: "direct", targetAddress, tls });
-    return { request: direct, predicted: predictStoppedMove(disks, route), checks: [] };
-  }
+    plan: { mode: "precopy", maxDowntimeMs: 0, downtimeRises: false, ...copy },
+  };
+  if (why === undefined) return { request: planned, predicted: predictStoppedMove(disks, route), checks: [] };
   const times: Known<PartTimes>[] = [];
-  for (const disk of disks) times.push(await timeDetour(world, request, disk, tls, signal));
+  for (const disk of disks) times.push(await timeDetour(world, planned, disk, signal));
   const [measured] = times.flatMap((time) => (time.known ? time.value : []));
   const checks = disks.flatMap((disk, at): readonly CheckResult[] => {
     const time = times[at];
@@ -48,7 +47,7 @@ export async function planStoppedMove(
     return [{ rule: "disk-copy", severity: "block", subject: `${request.vmName}/${disk.target}`, message, fix }];
   });
   return {
-    request: planned({ diskRoute: canLock ? "controller" : "controller-unlocked" }),
+    request: planned,
     predicted: predictStoppedMove(disks, { rateBps, detour: measured && { ...measured, why } }),
     checks,
   };
@@ -88,14 +87,13 @@ async function readRoute(
 /** Unknown if the disk cannot pass through Trunkline. */
 async function timeDetour(
   world: World,
-  { source, target }: MoveRequest,
-  { path, offline }: DiskCopy,
-  tls: StreamSecurity,
+  request: MoveRequest,
+  disk: DiskCopy,
   signal: AbortSignal,
 ): Promise<Known<PartTimes>> {
-  if (offline?.method !== "file") return unknown("only whole files can, and only into a folder");
-  const plain = [source, target].find((host) => world.hypervisor(host).uri.startsWith("qemu+tcp:"));
-  if (tls === "required" && plain !== undefined) return unknown(`the connection to ${plain} is not encrypted`);
+  const [{ source }, { path }] = [request, disk];
+  const why = whyNoDetour(world, request, disk);
+  if (why !== undefined) return unknown(why);
   const room = await tryRead(world.hypervisor(source).roomFor(path, signal));
   if (!room.known) return room;
   if (room.value?.hasFile !== true) {

@@ -12,7 +12,7 @@ import type { MoveObserver } from "../state/move-observer.ts";
 import { StoppedDisks, endStoppedCopies } from "./copy/stopped-disks.ts";
 
 interface StoppedMove {
-  readonly observer?: Pick<MoveObserver, "progress"> | undefined;
+  readonly observer?: Pick<MoveObserver, "progress" | "remark"> | undefined;
   /** Aborting ends the move, unless the target is already getting the definition. */
   readonly cancelled: AbortSignal;
 }
@@ -29,7 +29,7 @@ export async function moveStoppedVm(
   if (plan?.disks === undefined) return await move();
   const copying = AbortSignal.any([signal, cancelled]);
   const definedDisks = async () => (await world.hypervisor(source).describeVm(vm, copying))?.disks;
-  const disks = new StoppedDisks(world, request);
+  const disks = new StoppedDisks(world, request, (text) => observer?.remark(text));
   const totalBytes = plan.disks.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
   const beganMs = world.clock.nowMs();
   const report = (copiedBytes: number): void =>

@@ -101,7 +101,8 @@ function jobWords(order: ImageCopyOrder): readonly string[] {
   if (order.role === "receive") {
     const { to, ports } = order;
     const tls = key === undefined ? [] : [...keys("server"), "--tls-creds", "tls"];
-    const format = ["--format", fileBytes === undefined ? to.format : "raw"];
+    // qemu-nbd ignores a failed flush, and Linux reports it only once. So only the job flushes.
+    const format = ["--cache=unsafe", "--format", fileBytes === undefined ? to.format : "raw"];
     return [...job, "", to.path, bytes, address, String(ports.from), String(ports.to), ...tls, ...format];
   }
   const server = `driver=nbd,server.type=inet,server.host=${address},server.port=${order.port},server.keep-alive=on`;
@@ -155,7 +156,10 @@ const endScript = [
 function stateIn(text: string): ImageCopyState | undefined {
   const [kind, ...rest] = linesIn(text);
   if (kind === "ready") return { kind };
-  if (kind === "none") return { kind, error: rest.length === 0 ? undefined : rest.join("; ") };
+  const error = rest.length === 0 ? undefined : rest.join("; ");
+  // The messages are from QEMU's util/qemu-sockets.c. Behind NAT, a host does not have its migration address itself.
+  const isUnconnected = /Failed to connect|Cannot assign requested address/.test(error ?? "");
+  if (kind === "none") return { kind, error, ...(isUnconnected ? { isUnconnected } : {}) };
   const percent = [...text.matchAll(/\((\d+\.\d+)\/100%\)/g)].at(-1)?.[1] ?? "0";
   const port = /^port=(\d+)$/m.exec(text)?.[1];
   if (kind !== "running") return undefined;

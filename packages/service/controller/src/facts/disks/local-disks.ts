@@ -44,9 +44,7 @@ export async function inspectDisks(world: World, question: DiskQuestion, signal:
         ? readTargetImage(world, { ...overwritten, disk: renamedDisk(disk, renames) }, signal)
         : undefined,
       offline === undefined ? [] : identifyFiles(world.files(source), [path], signal),
-      // A shared disk that keeps its place is not copied.
-      question.places?.has(disk.target) === true &&
-        leavesSharedStorage(world, { ...from, host: source }, { ...to, host: target }, signal),
+      leavesSharedStorage(world, { ...from, host: source }, { ...to, host: target }, signal),
     ]);
     const file = copy === "full" && to.kind === "file" && room.known ? room.value?.file : undefined;
     const returning = { world, survey, leftovers, vms: [{ ...summary, isLastSeen: false }] };

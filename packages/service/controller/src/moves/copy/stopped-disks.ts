@@ -35,13 +35,29 @@ export const sourceOfCopy = ({ path, format = "raw", offline }: DiskCopy): Image
   ...(offline ?? { method: "file" }),
 });
 
+/** Returns why a disk must not pass through this process, or undefined. */
+export function whyNoDetour(
+  world: World,
+  { source, target, plan }: MoveRequest,
+  { offline }: DiskCopy,
+): string | undefined {
+  if (offline?.method !== "file") return "only whole files can, and only into a folder";
+  const plain = [source, target].find((host) => world.hypervisor(host).uri.startsWith("qemu+tcp:"));
+  return plan?.tls === "required" && plain !== undefined ? `the connection to ${plain} is not encrypted` : undefined;
+}
+
 export class StoppedDisks {
   readonly #world: World;
   readonly #request: MoveRequest;
-  readonly #jobs: Job[] = [];
+  readonly #remark: (text: string) => void;
+  /** Jobs that have done their part, and only hold their locks. */
+  readonly #heldJobs: Job[] = [];
+  /** The job that waits for the running copy. */
+  #receiver: Job | undefined;
   readonly #relayed: CopiedImage[] = [];
 
-  constructor(world: World, request: MoveRequest) {
+  constructor(world: World, request: MoveRequest, remark: (text: string) => void) {
+    this.#remark = remark;
     this.#world = world;
     this.#request = request;
   }
@@ -57,7 +73,8 @@ export class StoppedDisks {
       for (const disk of plan?.disks ?? []) {
         const before = doneBytes;
         const report = (ratio: number): void => onProgress(before + Math.floor(ratio * disk.allocatedBytes));
-        await (plan?.diskRoute === "direct" ? this.#send(disk, report, bounded) : this.#relay(disk, report, bounded));
+        const isSent = plan?.diskRoute === "direct" && (await this.#trySend(disk, report, bounded));
+        if (!isSent) await this.#relay(disk, report, bounded);
         doneBytes += disk.allocatedBytes;
       }
     } catch (error) {
@@ -72,9 +89,27 @@ export class StoppedDisks {
   /** @throws host.failed if an old image has changed since its copy began, or a lock was lost; host.unreachable. */
   async requireNewest(signal: AbortSignal): Promise<void> {
     await Promise.all([
-      ...this.#jobs.map(async (job) => await this.#await(job, isReady, signal)),
+      ...this.#heldJobs.map(async (job) => await this.#await(job, isReady, signal)),
       ...this.#relayed.map(async (image) => await image.requireUnchanged(signal)),
     ]);
+  }
+
+  /**
+   * The checks cannot tell a firewall that rejects a connection from an open port without a listener.
+   * @returns false if the hosts got no connection, and the disk may pass through this process instead.
+   */
+  async #trySend(disk: DiskCopy, report: (ratio: number) => void, signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.#send(disk, report, signal);
+      return true;
+    } catch (error) {
+      const isUnconnected = error instanceof TrunklineError && error.details?.["isUnconnected"] === true;
+      this.#receiver = undefined;
+      if (!isUnconnected || whyNoDetour(this.#world, this.#request, disk) !== undefined) throw error;
+      for (const { host, id } of jobsOf(this.#request, disk)) await this.#world.files(host)?.endImageCopy(id, signal);
+      this.#remark(`${disk.path} passes through Trunkline, because ${error.message}`);
+      return false;
+    }
   }
 
   async #send(disk: DiskCopy, report: (ratio: number) => void, signal: AbortSignal): Promise<void> {
@@ -93,6 +128,7 @@ export class StoppedDisks {
     ]);
     await this.#start(receiver, { role: "receive", id: receiver.id, ...between, to, ports }, signal);
     const port = await this.#await(receiver, (state) => (state.kind === "running" ? state.port : undefined), signal);
+    this.#receiver = receiver;
     const writing = { ...source, isZeroed: isEmpty, rateBps: plan?.rateBps };
     await this.#start(sender, { role: "send", id: sender.id, ...between, ...writing, port }, signal);
     const follow = (state: ImageCopyState): true | undefined => {
@@ -100,7 +136,10 @@ export class StoppedDisks {
       return isReady(state);
     };
     await this.#await(sender, follow, signal);
+    this.#heldJobs.push(sender);
     await this.#await(receiver, isReady, signal);
+    this.#receiver = undefined;
+    this.#heldJobs.push(receiver);
   }
 
   /** libvirt gives live migrations the lowest ports, so this begins at the highest, unless a firewall closes it. */
@@ -121,6 +160,7 @@ export class StoppedDisks {
       const [holder] = jobsOf(this.#request, disk);
       await this.#start(holder, { role: "hold", id: holder.id, from: sourceOfCopy(disk).from }, signal);
       await this.#await(holder, isReady, signal);
+      this.#heldJobs.push(holder);
     }
     const order = { path, targetPath, rateBps: plan?.rateBps, onProgress };
     this.#relayed.push(await world.copyImage(source, target, order, signal));
@@ -137,7 +177,6 @@ export class StoppedDisks {
     const files = this.#world.files(job.host);
     if (files === undefined) throw new TrunklineError("host.failed", noShell);
     await files.startImageCopy({ ...order, leaseMs: limits.leaseMs }, signal);
-    this.#jobs.push(job);
   }
 
   /** Keeps the jobs of earlier disks alive, and rejects as soon as one of them has ended. */
@@ -145,7 +184,8 @@ export class StoppedDisks {
     for (;;) {
       await this.#world.clock.sleep(limits.renewMs, signal).catch(() => undefined);
       if (signal.aborted) return;
-      await Promise.all(this.#jobs.map(async (job) => await this.#await(job, () => true, signal)));
+      const jobs = [...this.#heldJobs, ...(this.#receiver === undefined ? [] : [this.#receiver])];
+      await Promise.all(jobs.map(async (job) => await this.#await(job, () => true, signal)));
     }
   }
 
@@ -163,7 +203,8 @@ export class StoppedDisks {
       if (state.known) {
         if (state.value.kind === "none") {
           const why = state.value.error ?? "it has ended, for example because its host restarted";
-          throw new TrunklineError("host.failed", `the copy of a disk failed on ${host}: ${why}`);
+          const details = state.value.isUnconnected && { isUnconnected: true };
+          throw new TrunklineError("host.failed", `the copy of a disk failed on ${host}: ${why}`, { details });
         }
         const value = read(state.value);
         if (value !== undefined) return value;
