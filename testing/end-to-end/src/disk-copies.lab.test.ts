@@ -26,7 +26,7 @@ describe.runIf(process.getuid?.() === 0)("a disk that a migration copies", { tim
   let lab: Lab;
 
   async function sh(host: string, script: string): Promise<string> {
-    const [file = "", ...args] = [...lab.machineCommand(host), "sh", "-ec", script];
+    const [file, ...args] = [...lab.machineCommand(host), "sh", "-ec", script];
     return (await run(file, args)).stdout.trim();
   }
 
@@ -74,7 +74,8 @@ describe.runIf(process.getuid?.() === 0)("a disk that a migration copies", { tim
 
   async function expectMove(vm: string, to: string, ...args: readonly string[]): Promise<MoveReport> {
     const report = await reportOf(migrate(vm, to, ...args));
-    expect([report.outcome, report.failure], problemsOf(report)).toEqual(["completed", null]);
+    const problems = problemsOf(report);
+    expect([report.outcome, report.failure, problems]).toEqual(["completed", null, problems]);
     return report;
   }
 

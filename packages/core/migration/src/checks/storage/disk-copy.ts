@@ -46,7 +46,7 @@ export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
 const isReplaced = ({ leftover }: LocalDisk): boolean => leftover?.reasonsToKeep.length === 0;
 
 /** False for an incremental copy, and for a file that is copied byte for byte. */
-export const getsNewImage = ({ storage }: MoveFacts, { offline }: LocalDisk): boolean =>
+const getsNewImage = ({ storage }: MoveFacts, { offline }: LocalDisk): boolean =>
   storage?.copy === "full" && offline?.method !== "file";
 
 /** Returns all changes of the VM's definitions: the other names, and how each copy differs from its old image. */

@@ -41,9 +41,10 @@ export async function cleanUpDisks(
     return await Promise.all(disks.map(async (disk) => await leftBehind(world, request, disk)));
   }
   if (disks.length === 0 || (state.phase !== "cancelled" && state.phase !== "failed")) return [];
-  const copies = filesLeftBy(request).map(({ asCopied: _, ...file }) => ({
+  const copies = filesLeftBy(request).map((file) => ({
     ...file,
     ...file.replacedBy,
+    asCopied: undefined,
     replacedBy: { host: file.host, path: file.path },
   }));
   // The target's file is unused only if both hosts confirmed that the VM runs on the source alone.
