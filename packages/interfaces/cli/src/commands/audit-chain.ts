@@ -61,6 +61,10 @@ export async function verifyAudit(file: string | undefined, options: VerifyOptio
         );
     });
   const findings = check.findings();
+  if (file !== undefined && findings.entries === findings.unchained)
+    problems.push(
+      `nothing was verified: ${file} has ${findings.entries === 0 ? "no entries" : "no entry with a hash"}`,
+    );
   const found = { ...findings, problems: [...findings.problems, ...problems] };
   if (found.problems.length > 0) process.exitCode = exitCode.failed;
   if (options.json === true) printJson({ isWhole: found.problems.length === 0, ...found });
@@ -75,8 +79,12 @@ function printFindings({ entries, first, last, hash, unchained, problems }: Retu
   for (const problem of problems) printText(problem);
   if (problems.length > 0) return;
   if (entries === 0) printText("The log has no entries yet.");
-  else
+  else if (unchained === 0)
     printText(`${countText(entries, "entry", "entries")}, ${first} to ${last}: none was changed, removed or inserted.`);
+  else
+    printText(
+      `${countText(entries, "entry", "entries")}, ${first} to ${last}: ${entries - unchained} could be verified.`,
+    );
   if (unchained > 0)
     printText(`Entries that are not protected by a hash yet: ${unchained}. The running controller adds the hashes.`);
   if (hash !== null) printText(`Newest hash: ${hash}`);

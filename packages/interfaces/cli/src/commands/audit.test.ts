@@ -118,3 +118,14 @@ it.each([
   writeFileSync(path, order.map((at) => `${" ".repeat(100_000)}${lines[at]}`).join("\r\n"));
   expect(JSON.parse((await run("verify", path, "--json")).text)).toMatchObject({ first: 1, last: 3, problems });
 });
+
+it("an export without entries or without hashes fails, because nothing is verified", async () => {
+  const whole = readFileSync(file, "utf8");
+  const path = join(folder, "bare.jsonl");
+  for (const text of ["", whole.replaceAll(/,"previous":.*\}/g, "}")]) {
+    writeFileSync(path, text);
+    expect(await run("verify", path)).toEqual({ code: 1, text: expect.stringMatching(/^nothing was verified: .*\n$/) });
+  }
+  writeFileSync(path, whole.replace(/,"previous":.*\}\n$/, "}\n"));
+  expect(await run("verify", path)).toEqual({ code: 0, text: expect.stringContaining("1 to 3: 2 could be verified") });
+});
