@@ -8,6 +8,7 @@ export * from "./check-tables/rules.ts";
 export * from "./check-tables/tables.ts";
 export * from "./cluster-event.ts";
 export * from "./text/count-text.ts";
+export * from "./text/csv.ts";
 export * from "./text/free-memory-text.ts";
 export * from "./text/duration-text.ts";
 export * from "./text/size-text.ts";

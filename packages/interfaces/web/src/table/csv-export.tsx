@@ -1,4 +1,5 @@
 /** Saves a table as CSV. The cells are rendered outside of the page and read as text, so the file says what the table says. */
+import { csvOf } from "@trunkline/model";
 import { Button } from "@patternfly/react-core";
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useEffectEvent, useState } from "react";
@@ -8,7 +9,6 @@ import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { offerFile } from "../show/offer-file.ts";
 import { unknown } from "../show/units.ts";
 import type { Column } from "./column.ts";
-import { csvOf } from "./csv.ts";
 import { withPlainNumbers } from "./plain-numbers.ts";
 
 interface CsvExportProps<T> {

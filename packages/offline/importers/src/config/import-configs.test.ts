@@ -87,6 +87,13 @@ agg1# show mac address-table
       expect(linkTexts(imported({ ...two(), "cables.csv": text }).fabric)).toEqual([`${link} csv`]);
   });
 
+  test.each([
+    ["rack 1;=1+1", `"rack 1;'=1+1"`],
+    ["rack 1 = a", "rack 1 = a"],
+  ])("the description %j stays text in the CSV", (description, cell) => {
+    expect(openTrunksCsv(imported(two(description)).openTrunks)).toContain(`agg1,Ethernet1/1,,,${cell}\n`);
+  });
+
   test("the two addresses of a /31 give a link, unless a third switch has one of them", () => {
     const router = (name: string, address: string): string =>
       nexus(name, { "Ethernet1/1": `no switchport; ip address 10.0.0.${address}/31` });

@@ -1,4 +1,5 @@
 /** Reads the CSV files that users write: cables, and the sites of switches. Writes the CSV of the open trunks. */
+import { csvField } from "@trunkline/model";
 import type { OpenTrunk } from "../config-import.ts";
 import type { Line } from "../text/saved-lines.ts";
 
@@ -25,10 +26,10 @@ export function openTrunksCsv(trunks: readonly OpenTrunk[]): string {
     .join("");
 }
 
-/** The apostrophe keeps a spreadsheet from running the text as a formula. */
+/** Users fill the file in with an editor too, so only the cells that need quotes get them. */
 function cellText(text: string): string {
-  const plain = text.replaceAll(/\p{C}/gu, " ").replace(/^(?=[=+@-])/, "'");
-  return /[",;]/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain;
+  const field = csvField(text.replaceAll(/\p{C}/gu, " "));
+  return /^"[^",;]*"$/.test(field) ? field.slice(1, -1) : field;
 }
 
 export function csvTableOf(text: string): CsvTable | undefined {

@@ -7,9 +7,9 @@
 const formulaStart = /(^|[;\t\r\n])(?=[\s"]*[=+\-@＝＋－＠])/gu;
 const plainNumber = /^-?\d+(?:\.\d+)?$/;
 
-const fieldOf = (text: string): string =>
+export const csvField = (text: string): string =>
   plainNumber.test(text) ? text : `"${text.replaceAll(formulaStart, "$1'").replaceAll('"', '""')}"`;
 
 /** Begins with a byte order mark, without which Excel does not read UTF-8. */
 export const csvOf = (rows: readonly (readonly string[])[]): string =>
-  `\uFEFF${rows.map((row) => `${row.map(fieldOf).join(",")}\r\n`).join("")}`;
+  `\uFEFF${rows.map((row) => `${row.map(csvField).join(",")}\r\n`).join("")}`;
