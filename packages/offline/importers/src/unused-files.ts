@@ -9,21 +9,38 @@ import type { Sheet } from "./tables/sheet.ts";
 import { hasTable, missingColumns } from "./tables/table.ts";
 import type { TableKind } from "./tables/table.ts";
 
-export function noteUnused({ sheets, skipped }: ReadSheets, kinds: readonly TableKind[], notes: Notes): void {
+export interface UnusedFile {
+  /** A file, or a sheet of a workbook. */
+  readonly name: string;
+  readonly why: string;
+  readonly note: string;
+}
+
+export function noteUnused(
+  { sheets, skipped }: ReadSheets,
+  kinds: readonly TableKind[],
+  notes: Notes,
+): readonly UnusedFile[] {
+  const files: UnusedFile[] = [];
+  const add = (name: string, why: string): void => {
+    const note = `${name} is not used: ${why}`;
+    files.push({ name, why, note });
+    notes.addOf("unused files", note);
+  };
   const isUsed = (sheet: Sheet): boolean => kinds.some((kind) => hasTable(sheet, kind));
   const unknown = "it contains no table that this command reads";
   for (const [file, own] of grouped(sheets, (sheet) => sheet.file)) {
     const unused = own.filter((sheet) => !isUsed(sheet));
-    if (own.length > 1 && unused.length === own.length) notes.addOf("unused files", `${file} is not used: ${unknown}`);
+    if (own.length > 1 && unused.length === own.length) add(file, unknown);
     else
       for (const sheet of unused.filter(({ name, rows }) => name === undefined || rows.length > 0))
-        notes.addOf("unused files", `${sheetText(sheet)} is not used: ${missingIn(sheet, kinds) ?? unknown}`);
+        add(sheetText(sheet), missingIn(sheet, kinds) ?? unknown);
   }
   const isOfRvtools = (file: string): boolean => rvtoolsSheetName(file.replace(/^.*[/\\]/, "")) !== undefined;
-  for (const file of skipped.filter((one) => !isOfRvtools(one)))
-    notes.addOf("unused files", `${file} is not used: ${whySkipped(file)}`);
+  for (const file of skipped.filter((one) => !isOfRvtools(one))) add(file, whySkipped(file));
   const others = skipped.filter(isOfRvtools);
   if (others.length > 0) notes.add(`sheets of RVTools that are not needed: ${someNames(others, others.length)}`);
+  return files;
 }
 
 /** Workbooks and zip files are skipped only inside a zip file. */

@@ -3,6 +3,7 @@ import { grouped } from "@trunkline/model";
 import type { OpenQuestion } from "./data/open-questions.ts";
 import type { FabricReport } from "./data/report.ts";
 import type { InputFile } from "./data/sources.ts";
+import type { UnreadCommand } from "./data/unread-lines.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import { capitalised, counted, empty, nameList, omitted, placeList, section, shown, table } from "./parts.ts";
@@ -11,24 +12,51 @@ const neverChecked = [
   "The running state: faulty cables, ports that a switch has closed, and changes since the files were saved.",
   "Firewall rules, access lists of routed interfaces, and storm control.",
   "Routes that routers learn, multicast, and IPv6 gateways in configurations.",
-  "Below VXLAN: the routes to the tunnel endpoints, BGP next hops, passwords and route reflection, and the BGP sessions of Cumulus. Routing between VNIs.",
+  "Below VXLAN: the routing protocols, BGP next hops, passwords and route reflection, and the BGP sessions of Cumulus. Routing between VNIs.",
   "NSX, ACI, Network I/O Control, and the order of the uplinks of a standard switch.",
   "Whether CPUs, datastores and licences allow a migration.",
 ];
 
-export function uncheckedSection({ unchecked }: FabricReport): Markup {
+export function uncheckedSection({ unchecked, unreadCommands }: FabricReport): Markup {
+  const [open, accepted] = [false, true].map((wanted) =>
+    unreadCommands.filter(({ isAccepted }) => isAccepted === wanted),
+  );
   return section(
     "unchecked",
     "What could not be checked",
     "Problems may hide in these places. Add the named file to the input, and create the report again.",
     [
-      unchecked.length === 0 ? empty("The input leaves no question open.") : unchecked.map(question),
+      unchecked.length === 0
+        ? empty("The input leaves no question open.")
+        : unchecked.map((one) => question(one, one.kind === "lines" ? commandTable(open ?? []) : undefined)),
+      accepted !== undefined &&
+        accepted.length > 0 &&
+        markup`<h3>Accepted lines</h3><p class="quiet">Trunkline does not understand these lines. They were declared harmless with <code>--accept</code>.</p>${commandTable(accepted)}`,
       markup`<h3>Never checked</h3><ul>${neverChecked.map((text) => markup`<li>${text}</li>`)}</ul>`,
     ],
   );
 }
 
-function question({ what, settledBy, items, template }: OpenQuestion): Markup {
+/** Places of one command. The first ones show the setting, and the others repeat it. */
+const placesOfCommand = 3;
+
+function commandTable(commands: readonly UnreadCommand[]): Content {
+  const rows = commands
+    .slice(0, shown.rows)
+    .map(({ command, devices, places }) => [
+      markup`<code>${command}</code>`,
+      places.length,
+      nameList(devices, placesOfCommand),
+      placeList(places.slice(0, placesOfCommand)),
+    ]);
+  return [
+    table(["Command", "#Lines", "Switches", "First places"], rows),
+    omitted(commands.length - shown.rows, "more command"),
+  ];
+}
+
+/** @param list replaces the list of the items. */
+function question({ what, settledBy, items, template }: OpenQuestion, list: Content): Markup {
   const lines = template?.trimEnd().split(/\r?\n/) ?? [];
   const details = items.some(({ why }) => why !== undefined)
     ? [
@@ -39,7 +67,7 @@ function question({ what, settledBy, items, template }: OpenQuestion): Markup {
       ]
     : nameList(items.map(({ name }) => name));
   return markup`<article class="problem unknown"><h3>${what}</h3><dl>${[
-    items.length > 0 && markup`<dt>Which</dt><dd>${details}</dd>`,
+    items.length > 0 && markup`<dt>Which</dt><dd>${list ?? details}</dd>`,
     markup`<dt>Add</dt><dd>${capitalised(settledBy)}.</dd>`,
     lines.length > 1 &&
       markup`<dt class="screen">CSV</dt><dd class="screen"><pre>${lines.slice(0, shown.names).join("\n")}</pre>${lines.length > shown.names && markup`<details><summary>and ${counted(lines.length - shown.names, "more line")}</summary><pre>${lines.slice(shown.names).join("\n")}</pre></details>`}</dd>`,
@@ -68,13 +96,16 @@ export function filesSection({ files, notes }: FabricReport): Markup {
     files.filter(({ kind }) => kind === "unused"),
     ({ why }) => why,
   );
+  const versions = files.flatMap(({ name, version }) => (version === undefined ? [] : [[name, version]]));
   const remarks = [...grouped(notes, ({ message }) => message)];
   return section(
     "files",
     "Files",
-    "The report contains names, addresses and line numbers from these files, but no passwords, keys or other lines of a configuration.",
+    "The report contains names, addresses, line numbers and the first keywords of unread lines, but no passwords, keys or other text of a configuration.",
     [
       table(["Used as", "#Files", "Names"], used),
+      versions.length > 0 &&
+        markup`<h3>Versions that were judged</h3>${table(["File", "Version"], versions.slice(0, shown.rows))}${omitted(versions.length - shown.rows, "more file")}`,
       unused.size > 0 &&
         markup`<h3>Not used</h3>${table(
           ["Files", "Reason"],

@@ -1,7 +1,16 @@
 import type { FabricReport } from "./data/report.ts";
-import { counted, toneOf } from "./parts.ts";
+import { counted, numberText, toneOf } from "./parts.ts";
 import type { Tone } from "./parts.ts";
 import { skippedFiles } from "./data/sources.ts";
+
+const stateNames = {
+  ok: "ok",
+  cut: "cut",
+  standby: "cut on standby",
+  undefined: "not defined",
+  unknown: "unknown",
+} as const;
+type CountedState = keyof typeof stateNames;
 
 export interface ReportVerdict {
   readonly tone: Tone | "ok";
@@ -11,6 +20,8 @@ export interface ReportVerdict {
   /** VMs that at least one host of their cluster would cut off. */
   readonly restrictedVms: number;
   readonly skippedFiles: number;
+  /** The cells of all matrices, with one cell for each host or switch of a shared column. */
+  readonly cells: Readonly<Record<CountedState, number>>;
   /** The values of `--fail-on` for which the run fails. */
   readonly fails: Readonly<Record<"block" | "warn" | "never", boolean>>;
 }
@@ -22,20 +33,45 @@ export function verdictOf(report: FabricReport): ReportVerdict {
   );
   const skipped = skippedFiles(files);
   const [tone, headline] = headlineOf(report, critical, warnings);
+  const cells = cellCounts(report);
+  const accepted = report.unreadCommands.filter(({ isAccepted }) => isAccepted).length;
   return {
     tone,
-    headline:
-      skipped.length === 0 ? headline : `${headline} ${counted(skipped.length, "file was", "files were")} skipped.`,
+    headline: [
+      headline,
+      cellsText(cells),
+      accepted > 0 && `${counted(accepted, "unread command was", "unread commands were")} accepted.`,
+      skipped.length > 0 && `${counted(skipped.length, "file was", "files were")} skipped.`,
+    ]
+      .filter(Boolean)
+      .join(" "),
     critical,
     warnings,
     restrictedVms: clusters.flatMap(({ cutOff }) => cutOff).reduce((sum, { vms }) => sum + vms.length, 0),
     skippedFiles: skipped.length,
+    cells,
     fails: {
       block: critical > 0 || skipped.some(({ content }) => content !== "unrelated"),
-      warn: critical + warnings + skipped.length > 0,
+      warn: critical + warnings + skipped.length + cells.unknown > 0,
       never: false,
     },
   };
+}
+
+function cellCounts({ clusters, switchVlans }: FabricReport): ReportVerdict["cells"] {
+  const counts = { ok: 0, cut: 0, standby: 0, undefined: 0, unknown: 0 };
+  for (const { columns, rows } of switchVlans === null ? clusters : [switchVlans])
+    for (const { cells } of rows)
+      for (const [at, { state }] of cells.entries()) if (state !== "absent") counts[state] += columns[at]?.length ?? 0;
+  return counts;
+}
+
+function cellsText(cells: ReportVerdict["cells"]): string {
+  const states: readonly CountedState[] = ["ok", "cut", "standby", "undefined", "unknown"];
+  const parts = states
+    .filter((state) => cells[state] > 0)
+    .map((state) => `${numberText(cells[state])} ${stateNames[state]}`);
+  return parts.length === 0 ? "" : `VLAN cells: ${parts.join(", ")}.`;
 }
 
 /** Gaps in the input that cannot hide a broken VLAN. */

@@ -5,6 +5,9 @@
 import { isRoutedAcross } from "../across-sites.ts";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { networkVlan } from "../fabric.ts";
+import { bridgeTable } from "../layer-two/bridges.ts";
+import { passesBundle } from "../layer-two/bundle-passage.ts";
+import { isWayClear } from "../layer-two/clear-ways.ts";
 import type { NicPlace } from "../layer-two/nic-exits.ts";
 import { cachedReach } from "../layer-two/segment-reach.ts";
 import type { SegmentReach } from "../layer-two/segment-reach.ts";
@@ -89,13 +92,10 @@ function evidenceOf(index: FabricIndex, domain: VlanDomain, start: Start, main: 
   const { host, uplinks } = start;
   const { isAttached, hasGateway } = vlanParts(index, domain, host).possiblePart(host);
   const isAlone = main === undefined || (main === host && !isAttached && !hasGateway);
-  const beyond: NicEvidence = isAlone
-    ? {
-        faults: [],
-        doubts: uplinks === undefined ? [{ kind: "no-member" }] : [],
-        isApart: exitsOf(start).every((exit) => exit.isStandby),
-      }
-    : pathsTo(index, domain, start, main);
+  const beyond =
+    isAlone || (main === host && uplinks !== undefined)
+      ? pathsToNeighbours(index, domain, start)
+      : pathsTo(index, domain, start, main);
   if (uplinks !== undefined)
     return {
       faults: [...uplinks.faults.map((fault) => ({ kind: "uplink" as const, ...fault })), ...beyond.faults],
@@ -106,6 +106,28 @@ function evidenceOf(index: FabricIndex, domain: VlanDomain, start: Start, main: 
   // The way to the main part is unknown, but a gap at the host's own cables is proof enough.
   const own = index.linksOf(host).map(({ far }) => pathsTo(index, domain, start, far.device));
   return own.find(({ isApart }) => isApart) ?? beyond;
+}
+
+/** If the host itself stands for the main part, each uplink must still lead into its switch, which may lack or suspend the VLAN. */
+function pathsToNeighbours(index: FabricIndex, domain: VlanDomain, start: Start): NicEvidence {
+  const { host, uplinks } = start;
+  if (uplinks === undefined) return { faults: [], doubts: [{ kind: "no-member" }], isApart: false };
+  const { bridgeOf, bundlesOf } = bridgeTable(index);
+  const own = bridgeOf(host);
+  const passing = (own === undefined ? [] : bundlesOf(own))
+    .filter((view) => passesBundle(index, domain, view) === "yes")
+    .flatMap(({ bundle }) => bundle.links);
+  const paths = uplinks.open
+    .filter(({ link }) => !passing.includes(link.id))
+    .map((exit) =>
+      pathsTo(index, domain, { host, uplinks: { faults: [], unknown: [], open: [exit] } }, exit.link.far.device),
+    );
+  const faults = paths.flatMap((path) => path.faults);
+  return {
+    faults,
+    doubts: paths.flatMap(({ doubts }) => doubts),
+    isApart: faults.filter(isActive).length === exitsOf(start).filter(isActive).length,
+  };
 }
 
 /** Returns the uplinks that may carry the NIC's frames to a known device. An exit without a link stands for any uplink. */
@@ -120,17 +142,13 @@ export function exitsOf({ uplinks }: Start): readonly { readonly link?: LinkView
 /** Follows each uplink to the peer. The host chooses among its uplinks, so one working path is not enough. */
 export function pathsTo(index: FabricIndex, domain: VlanDomain, start: Start, peer: string): NicEvidence {
   const { host, uplinks } = start;
-  const { certainPart, isPlain } = vlanParts(index, domain, host);
   const [faults, doubts]: [NicFault[], NicDoubt[]] = [[], []];
   if (isRoutedAcross(index, domain.segment ?? "", host, peer)) return { faults, doubts, isApart: false };
   const exits = exitsOf(start);
   for (const { link, isStandby } of exits) {
-    if (isPlain && certainPart(link?.far.device ?? host) === certainPart(peer)) continue;
-    // The host's own networks do not show the VLANs that a guest tags itself.
-    const reach =
-      link !== undefined && isForeignUplink(index, link, domain.vlanAt(host) ?? 0)
-        ? cachedReach(index, domain, link.far.device, peer)
-        : cachedReach(index, domain, host, peer, link?.id);
+    const way = wayOf(index, domain, host, link);
+    if (isWayClear(index, domain, way.from, peer, way.firstLink)) continue;
+    const reach = cachedReach(index, domain, way.from, peer, way.firstLink);
     const faultOf = (found: SegmentReach | undefined): NicFault | undefined => {
       if (found?.kind === "missing") return { kind: "path", reach: found, peer, isStandby };
       const shut =
@@ -149,6 +167,37 @@ export function pathsTo(index: FabricIndex, domain: VlanDomain, start: Start, pe
         if (port.device !== peer || index.device(peer)?.kind === "switch") doubts.push({ kind: "assumed", port });
   }
   return { faults, doubts, isApart: faults.filter(isActive).length === exits.filter(isActive).length };
+}
+
+/** The host's own networks do not show the VLANs that a guest tags itself, so their way begins at the switch. */
+function wayOf(
+  index: FabricIndex,
+  domain: VlanDomain,
+  host: string,
+  link: LinkView | undefined,
+): { readonly from: string; readonly firstLink?: string | undefined } {
+  return link !== undefined && isForeignUplink(index, link, domain.vlanAt(host) ?? 0)
+    ? { from: link.far.device }
+    : { from: host, firstLink: link?.id };
+}
+
+/**
+ * Returns the devices that the frames of a connected NIC may pass: those of the path that proves the connection, and
+ * those of the path that spanning tree and the underlay choose, if it is known.
+ */
+export function devicesOnWay(index: FabricIndex, vlan: NicInVlan["vlan"], state: NicState): ReadonlySet<string> {
+  const { host, main = host, uplinks } = state;
+  const domain = domainOf(index, vlan, host);
+  const links = uplinks?.open.map(({ link }) => link) ?? index.linksOf(host);
+  const devices = links.flatMap((link) => {
+    const { from, firstLink } = wayOf(index, domain, host, link);
+    const proof = cachedReach(index, domain, from, main, firstLink);
+    if (proof.kind !== "reached") return [];
+    const chosen = cachedReach(index, domain, link.far.device, main);
+    return [link.far.device, ...proof.path, ...(chosen.kind === "reached" ? chosen.path : [])];
+  });
+  const whole = uplinks === undefined ? cachedReach(index, domain, host, main) : undefined;
+  return new Set([...devices, ...(whole?.kind === "reached" ? whole.path : [])]);
 }
 
 function absence(index: FabricIndex, { name }: VlanDomain, host: string): NicEvidence {

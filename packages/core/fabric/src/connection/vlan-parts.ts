@@ -7,10 +7,8 @@ import { isRoutedAcross } from "../across-sites.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import { isMemberUp } from "../gateway/election.ts";
-import { bridgeTable, routedEnds } from "../layer-two/bridges.ts";
 import { segmentMembers } from "../layer-two/members.ts";
 import { componentsOf, domainTopology } from "../layer-two/segment-topology.ts";
-import type { TopologyEdge } from "../layer-two/segment-topology.ts";
 import type { VlanDomain } from "../layer-two/vlan-domain.ts";
 import { routersIn } from "../path/routers.ts";
 
@@ -34,8 +32,6 @@ export interface VlanParts {
   readonly certainPart: (device: string) => VlanPart;
   /** The number of known machines in the VLAN at each device. */
   readonly members: ReadonlyMap<string, number>;
-  /** True if two devices of one certain part reach each other without any doubt, so that no search is needed. */
-  readonly isPlain: boolean;
 }
 
 const tables = memoTable<VlanParts>("parts of VLANs");
@@ -117,7 +113,6 @@ function findParts(index: FabricIndex, domain: VlanDomain, counts: (device: stri
     possiblePart: possible === certain ? certainPart : finder(possible),
     certainPart,
     members,
-    isPlain: isPlain(index, edges),
   };
 }
 
@@ -160,22 +155,4 @@ function portsInUse(index: FabricIndex): ReadonlyMap<string, PortUses> {
     }
     return table;
   });
-}
-
-const assumptions = memoTable<boolean>("whether the VLANs of a port are assumed");
-
-/** Parts do not show assumed ports, routed ports, or a pair of switches whose peer link lacks the VLAN. */
-function isPlain(index: FabricIndex, edges: readonly TopologyEdge[]): boolean {
-  const hasAssumed = index.remember(assumptions, "", () =>
-    index.fabric.devices.some(({ ports }) => ports.some(({ knowledge }) => knowledge === "assumed")),
-  );
-  const peered = new Set(edges.flatMap(({ kind, a, b }) => (kind === "peer-link" ? [...a, ...b] : [])));
-  const isSplit = ([first = "", second]: readonly string[]): boolean =>
-    second !== undefined && !peered.has(first) && bridgeTable(index).peerLinksOf(first).length > 0;
-  return (
-    !hasAssumed &&
-    !edges.some(
-      ({ kind, links, a, b }) => kind === "link" && (isSplit(a) || isSplit(b) || routedEnds(index, links).length > 0),
-    )
-  );
 }

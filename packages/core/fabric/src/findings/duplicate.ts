@@ -6,6 +6,7 @@ import { grouped, remembered } from "@trunkline/model";
 import { parseInterfaceAddress, prefixKey, prefixOf } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { virtualMac } from "../gateway/virtual-mac.ts";
+import { sharedTunnelAddresses } from "../layer-two/overlay.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";
 import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
@@ -18,6 +19,7 @@ export function duplicates(index: FabricIndex): readonly Finding[] {
     ...addresses(index),
     ...memberAddresses(index),
     ...adapterAddresses(index),
+    ...tunnelAddresses(index),
     ...macs(index),
     ...numbers(index),
   ];
@@ -119,6 +121,16 @@ function adapterAddresses(index: FabricIndex): readonly Finding[] {
         for (const name of [host, other.name]) note(table, `${segment} ${address}`, address, name);
   }
   return duplicateFindings(table, "IP address", "give one of them another address");
+}
+
+function tunnelAddresses(index: FabricIndex): readonly Finding[] {
+  const table = new Map(
+    sharedTunnelAddresses(index).map(({ address, devices }, at) => [
+      `${at}`,
+      { text: address, users: new Set(devices) },
+    ]),
+  );
+  return duplicateFindings(table, "tunnel address", "give each leaf its own address; only a pair may share one");
 }
 
 function macs(index: FabricIndex): readonly Finding[] {

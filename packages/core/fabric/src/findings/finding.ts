@@ -4,6 +4,7 @@
  */
 import type { Tri } from "../fabric.ts";
 import type { ConfigChange } from "../config-change.ts";
+import type { Gap } from "../layer-two/passage.ts";
 
 export type FindingSeverity = "block" | "warn" | "info";
 
@@ -49,6 +50,8 @@ export interface Finding {
   readonly evidence: readonly string[];
   readonly fix?: readonly ConfigChange[];
   readonly advice?: string;
+  /** The missing settings on the path of a VLAN. */
+  readonly gaps?: readonly Gap[];
 }
 
 export interface FindingFigure {

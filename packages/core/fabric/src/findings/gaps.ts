@@ -1,5 +1,6 @@
 /** Finds and describes the gaps between two parts of a segment. */
 import type { FabricIndex } from "../fabric-index.ts";
+import { sharedTunnelAddresses } from "../layer-two/overlay.ts";
 import { cachedReach } from "../layer-two/segment-reach.ts";
 import type { Gap, SegmentReach } from "../layer-two/segment-reach.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
@@ -34,6 +35,8 @@ export function gapSubject(gap: Gap): string {
 export function gapText(index: FabricIndex, gap: Gap): string {
   if (gap.kind === "device" && gap.isInTunnel === true) {
     const vni = index.segmentsOfVlan(gap.vlan, gap.device)[0]?.vni;
+    const shared = sharedTunnelAddresses(index).find(({ devices }) => devices.includes(gap.device));
+    if (shared !== undefined) return `${listText(shared.devices)} have the same tunnel address ${shared.address}`;
     return vni === undefined
       ? `${gap.device} maps VLAN ${gap.vlan} to no VNI`
       : `${gap.device} does not exchange VLAN ${gap.vlan} with the other leaves of VNI ${vni}`;

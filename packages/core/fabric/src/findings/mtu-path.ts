@@ -1,12 +1,15 @@
 /**
  * Rule mtu-path: members of a segment send packets that are larger than the MTU of a port on their path. Interconnects
- * reduce the usable size by their overhead. Packets that must not be fragmented are dropped silently.
+ * reduce the usable size by their overhead. Packets that must not be fragmented are dropped silently. A segment without
+ * an MTU has that of Ethernet. Its members may be set to less, so it only gets a warning.
  */
 import type { FabricIndex } from "../fabric-index.ts";
+import { memoTable } from "../fabric-index.ts";
 import type { ConfigChange } from "../config-change.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
-import { overlayTable, underlayPath, vxlanOverheadBytes } from "../layer-two/overlay.ts";
+import { overlayTable, underlayLinks, vxlanOverheadBytes } from "../layer-two/overlay.ts";
 import { areJoined } from "../layer-two/segment-parts.ts";
+import { isTransit } from "../layer-two/tunnel-links.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { limits } from "../limits.ts";
 import { memoryPath } from "../path/memory-path.ts";
@@ -35,18 +38,45 @@ interface Narrow {
 export const mtuPathState = (index: FabricIndex): readonly Finding[] =>
   ordered(index).segments.flatMap(({ name }) => segmentMtuFindings(index, name));
 
+const ethernetMtu = 1500;
+
+const mtuOf = (index: FabricIndex, segment: string): number => index.segment(segment)?.mtu ?? ethernetMtu;
+
 export function segmentMtuFindings(index: FabricIndex, segment: string): readonly Finding[] {
-  const mtu = index.segment(segment)?.mtu;
-  if (mtu === undefined) return [];
-  const bridged = edgesInUse(index, segment).flatMap(({ links }) => links.map((id) => narrowPorts(index, id, mtu)));
-  const tunnelled = underlayLinks(index, segment).map(({ id, overheadBytes }) =>
+  const mtu = mtuOf(index, segment);
+  const { anywhere, inTunnels } = smallestRoom(index);
+  const bridged = (anywhere < mtu ? edgesInUse(index, segment) : []).flatMap(({ links }) =>
+    links.map((id) => narrowPorts(index, id, mtu)),
+  );
+  const tunnelled = (inTunnels < mtu ? tunnelledLinks(index, segment) : []).map(({ id, overheadBytes }) =>
     narrowPorts(index, id, mtu, { overheadBytes, technology: "vxlan" }),
   );
-  return [...bridged, ...tunnelled].flatMap((ports) =>
+  // An underlay whose MTU was never raised is one mistake, not one for each link.
+  const groups = index.segment(segment)?.mtu === undefined ? [tunnelled.flat()] : tunnelled;
+  return [...bridged, ...groups].flatMap((ports) =>
     ports.length === 0
       ? []
       : [narrowFinding(index, segment, mtu, ports, `members of ${segment} send packets up to ${mtu} bytes`, [])],
   );
+}
+
+const rooms = memoTable<{ readonly anywhere: number; readonly inTunnels: number }>(
+  "largest packets that fit all links",
+);
+
+/** Returns the size up to which packets fit every link, and every link that may carry a tunnel. */
+function smallestRoom(index: FabricIndex) {
+  return index.remember(rooms, "", () => {
+    let [anywhere, inTunnels] = [Infinity, Infinity];
+    const mayTunnel = ({ device }: FabricEnd): boolean =>
+      isTransit(index, device) || index.device(device)?.vtep !== undefined;
+    for (const { a, b, dci } of index.fabric.links) {
+      const room = Math.min(index.port(a)?.mtu ?? Infinity, index.port(b)?.mtu ?? Infinity) - (dci?.overheadBytes ?? 0);
+      anywhere = Math.min(anywhere, room);
+      if (mayTunnel(a) && mayTunnel(b)) inTunnels = Math.min(inTunnels, room - vxlanOverheadBytes.ipv6);
+    }
+    return { anywhere, inTunnels };
+  });
 }
 
 interface UnderlayLink {
@@ -55,7 +85,7 @@ interface UnderlayLink {
 }
 
 /** Returns the links that carry the segment in tunnels, between leaves that bridge it or route for its VRF. */
-function underlayLinks(index: FabricIndex, segment: string): readonly UnderlayLink[] {
+function tunnelledLinks(index: FabricIndex, segment: string): readonly UnderlayLink[] {
   const bridging = overlayTable(index, domainOfSegment(index, segment)).overlays.map(({ members }) =>
     members.flatMap(({ devices }) => devices),
   );
@@ -70,15 +100,11 @@ function underlayLinks(index: FabricIndex, segment: string): readonly UnderlayLi
     .map(({ name }) => name);
   const isThere = routing.some((leaf) => interfaceSegments(index, leaf).includes(segment));
   const found = new Map<string, UnderlayLink>();
-  for (const leaves of [...bridging, ...(isThere ? [routing] : [])])
-    for (const leaf of leaves) {
-      const isIpv6 = index.device(leaf)?.vtep?.address.includes(":") === true;
-      const overheadBytes = isIpv6 ? vxlanOverheadBytes.ipv6 : vxlanOverheadBytes.ipv4;
-      // The path to one other leaf is enough to find the uplinks of each leaf.
-      const other = leaves.find((name) => name !== leaf);
-      const steps = other === undefined ? [] : (underlayPath(index, leaf, [other])?.steps ?? []);
-      for (const { view } of steps) found.set(view.id, { id: view.id, overheadBytes });
-    }
+  for (const leaves of [...bridging, ...(isThere ? [routing] : [])]) {
+    const isIpv6 = leaves.some((leaf) => index.device(leaf)?.vtep?.address.includes(":") === true);
+    const overheadBytes = isIpv6 ? vxlanOverheadBytes.ipv6 : vxlanOverheadBytes.ipv4;
+    for (const id of underlayLinks(index, leaves).keys()) found.set(id, { id, overheadBytes });
+  }
   return [...found.values()].toSorted((left, right) => (left.id < right.id ? -1 : 1));
 }
 
@@ -112,6 +138,7 @@ function narrowFinding(
   subjects: readonly string[],
 ): Finding {
   const isUncertain = ports.every((port) => port.isUncertain);
+  const isStated = index.segment(segment)?.mtu !== undefined;
   const [first] = ports;
   const vlan = first === undefined ? undefined : index.vlanOf(segment, first.end.device);
   const allowed = ports.map(({ end, mtu }) => `${endName(end)} allows ${mtu}`);
@@ -124,7 +151,7 @@ function narrowFinding(
   ];
   return {
     rule: "mtu-path",
-    severity: isUncertain ? "warn" : "block",
+    severity: isUncertain || !isStated ? "warn" : "block",
     certainty: isUncertain ? "unknown" : "yes",
     subjects: [...ports.map(({ end }) => endName(end)), segment, ...subjects],
     message: `VLAN ${vlan ?? segment} needs MTU ${need}, ${listText(allowed)}${overheads.length === 0 ? "" : `; ${listText(overheads)}`}: ${consequence}`,
@@ -137,7 +164,7 @@ function narrowFinding(
       },
     ],
     evidence: [
-      `${segment} has MTU ${need}`,
+      isStated ? `${segment} has MTU ${need}` : `no MTU is known for ${segment}, so the default of Ethernet applies`,
       ...(isUncertain ? ["it is unknown whether these ports carry the segment"] : []),
     ],
     fix: ports.map(({ end, mtu, overheadBytes }): ConfigChange => ({
@@ -169,8 +196,8 @@ function segmentFindings(index: FabricIndex, situation: MoveSituation, move: Jud
   const { endpoint, source, target } = move;
   const segments = [...new Set(endpoint.nics.map((nic) => nic.segment))].sort();
   return segments.flatMap((name) => {
-    const need = index.segment(name)?.mtu;
-    if (need === undefined || !areJoined(index, name, source, target)) return [];
+    const need = mtuOf(index, name);
+    if (fitsEverywhere(index, need) || !areJoined(index, name, source, target)) return [];
     const peers = peersInSegment(index, situation, move, name).slice(0, limits.peersAsked);
     const ports = new Map<string, Narrow>();
     const behind: string[] = [];
@@ -187,6 +214,9 @@ function segmentFindings(index: FabricIndex, situation: MoveSituation, move: Jud
   });
 }
 
+const fitsEverywhere = (index: FabricIndex, need: number): boolean =>
+  Math.min(...Object.values(smallestRoom(index))) >= need;
+
 function narrowOnPath(index: FabricIndex, segment: string, from: string, to: string, need: number): readonly Narrow[] {
   if (from === to) return [];
   const path = bridgedPath(index, segment, from, to);
@@ -199,13 +229,16 @@ function narrowOnPath(index: FabricIndex, segment: string, from: string, to: str
 }
 
 function narrowOn(index: FabricIndex, crossings: readonly Crossing[], need: number): readonly Narrow[] {
-  return [...new Set(crossings.map(({ link }) => link))].flatMap((link) => narrowPorts(index, link, need));
+  const tunnel = { overheadBytes: vxlanOverheadBytes.ipv4, technology: "vxlan" };
+  return [...new Map(crossings.map(({ link, isEncapsulated }) => [link, isEncapsulated]))].flatMap(
+    ([link, isEncapsulated]) => narrowPorts(index, link, need, isEncapsulated === true ? tunnel : undefined),
+  );
 }
 
 function memoryFindings(index: FabricIndex, { endpoint, source, target }: JudgedMove): readonly Finding[] {
   const segment = index.device(source)?.migration?.segment;
-  const need = segment === undefined ? undefined : index.segment(segment)?.mtu;
-  if (segment === undefined || need === undefined) return [];
+  const need = mtuOf(index, segment ?? "");
+  if (segment === undefined || fitsEverywhere(index, need)) return [];
   const path = memoryPath(index, source, target);
   if (path.kind !== "known" || path.mtu === undefined || path.mtu >= need) return [];
   const ports = narrowOn(

@@ -22,6 +22,7 @@ import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { gapSubject, reachBetween } from "./gaps.ts";
+import { vlanPathState } from "./vlan-path.ts";
 
 export function peerLinkState(index: FabricIndex): readonly Finding[] {
   return bridgeTable(index)
@@ -53,6 +54,12 @@ const exchangesHellos = (index: FabricIndex, { devices }: Bridge, segment: strin
     .filter(({ kind }) => kind === "hsrp" || kind === "vrrp" || kind === "glbp")
     .some(({ members }) => devices.every((name) => members.some(({ device }) => device === name)));
 
+/** True if rule vlan-path reports the gaps. */
+const cutsEndpointsOff = (index: FabricIndex, segment: string, gaps: readonly Gap[]): boolean =>
+  vlanPathState(index, new Set([segment])).some(
+    ({ certainty, subjects }) => certainty === "yes" && gaps.some((gap) => subjects.includes(gapSubject(gap))),
+  );
+
 const linkNames = (links: readonly Link[]): string => listText(links.map(linkId));
 
 function downFinding(index: FabricIndex, bridge: Bridge, links: readonly Link[]): Finding {
@@ -77,15 +84,14 @@ function vlanFindings(
   groups: readonly BundleView[],
 ): readonly Finding[] {
   const missing = ordered(index).segments.flatMap(({ name }) => {
-    const hasCutOff = segmentMembers(index, name).endpoints.size > 0 && memberDevices(index, name).size > 1;
-    if (isVpc(index, bridge) && hasCutOff && groups.length > 0) return [];
     const domain = domainOfSegment(index, name);
+    const gaps = peerLinkGaps(index, domain, bridge);
+    if (gaps.length === 0 || (isVpc(index, bridge) && cutsEndpointsOff(index, name, gaps))) return [];
     const isCarried = groups.some((view) => {
       const passage = membersPassage(index, domain, view);
       return passage !== undefined && passage.gaps.length === 0 && passage.unread.length === 0;
     });
-    const gaps = isCarried || exchangesHellos(index, bridge, name) ? peerLinkGaps(index, domain, bridge) : [];
-    return gaps.length === 0 ? [] : [{ domain, gaps }];
+    return isCarried || exchangesHellos(index, bridge, name) ? [{ domain, gaps }] : [];
   });
   const gaps = missing.flatMap((each) => each.gaps);
   if (gaps.length === 0) return [];

@@ -179,6 +179,7 @@ function faultFinding(
     evidence: faults.slice(0, 1).flatMap((fault) => evidenceOf(index, fault, affected[0] ?? "")),
     ...(fix.length > 0 && { fix }),
     ...(advice !== undefined && { advice }),
+    ...(path !== undefined && { gaps: path.reach.gaps }),
   };
 }
 

@@ -11,6 +11,7 @@ import { carries, endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
 import { bridgeTable } from "./bridges.ts";
 import type { Bridge } from "./bridges.ts";
+import { isJoinedByOverlay } from "./bundle-passage.ts";
 import { lacksVlan } from "./passage.ts";
 import { databaseGaps, movesFrom, placeAt } from "./reach-map.ts";
 import type { ReachPlace } from "./reach-map.ts";
@@ -30,14 +31,15 @@ const unjoined = memoTable<readonly Bridge[]>("MLAG domains without a described 
 
 /**
  * Switches of an MLAG domain are always connected by a peer link or over the fabric. If no such link is described, its
- * VLANs are unknown.
+ * VLANs are unknown. The leaves of an Ethernet segment have no peer link.
  */
 function hiddenPeerLink(index: FabricIndex, domain: VlanDomain, from: string, to: string): HiddenLink | undefined {
   const bridges = index.remember(unjoined, "", () =>
     bridgeTable(index).bridges.filter(
-      ({ devices }) =>
-        devices.length > 1 &&
-        !devices.some((device) => index.linksOf(device).some(({ far }) => devices.includes(far.device))),
+      (bridge) =>
+        bridge.devices.length > 1 &&
+        !isJoinedByOverlay(index, bridge) &&
+        !bridge.devices.some((device) => index.linksOf(device).some(({ far }) => bridge.devices.includes(far.device))),
     ),
   );
   if (bridges.length === 0) return undefined;

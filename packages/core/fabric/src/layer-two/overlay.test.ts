@@ -2,6 +2,8 @@ import { describe, expect, it } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
 import { buildFabric } from "../fabric.fixture.ts";
+import { mtuPathState } from "../findings/mtu-path.ts";
+import { duplicates } from "../findings/duplicate.ts";
 import { bridgedPath } from "./bridged-path.ts";
 import { segmentReach } from "./segment-reach.ts";
 import { segmentTopology } from "./segment-topology.ts";
@@ -153,5 +155,62 @@ describe("VXLAN overlay", () => {
     expect(segmentTopology(indexFabric(buildFabric(spec)), "web").loops).toMatchObject([
       { links: ["l1/x--l2/x"], certainty: "unknown", message: expect.stringContaining("overlay") },
     ]);
+  });
+});
+
+describe("the underlay", () => {
+  const routed = { vlans: { kind: "trunk", trunks: [] }, isRouted: true, mtu: 9000 } as const;
+  const uplinks = ["l1/s1 s1/l1", "l2/s1 s1/l2", "l3/s2 s2/l3", "l4/s2 s2/l4", "s1/s2 s2/s1"];
+  const vtep = (last: number) => ({ vtep: { address: `10.0.0.${last}` } });
+  /** Two pods with two leaves each. */
+  const pods = ({ devices, ports, links = [], segments }: FabricSpec = {}) =>
+    indexFabric(
+      buildFabric({
+        segments: { web: { vlan: 10, vni: 10 }, ...segments },
+        devices: { l1: vtep(1), l2: vtep(2), l3: vtep(3), l4: vtep(4), ...devices },
+        ports: {
+          ...Object.fromEntries(uplinks.flatMap((link) => link.split(" ")).map((end) => [end, routed])),
+          ...ports,
+        },
+        links: [...uplinks, "h1/up l1/h1", "h4/up l4/h4", ...links],
+      }),
+    );
+  const reachIn = (spec: FabricSpec): string => segmentReach(pods(spec), "web", "h1", "h4").kind;
+  const shut = { "l4/s2": { ...routed, isEnabled: false } };
+  const transit = { segments: { transit: 99 } };
+  const inTransit = (last: number) => ({
+    ...vtep(last),
+    interfaces: [{ segment: "transit", address: `10.9.0.${last}/24` }],
+  });
+
+  it("uses a trunk between two leaves only if both have an address in one of its VLANs", () => {
+    const trunk = { ...transit, ports: { ...shut, "l3/x": "trunk 99", "l4/x": "trunk 99" }, links: ["l3/x l4/x"] };
+    expect(reachIn({ ...trunk, devices: { l3: inTransit(3), l4: inTransit(4) } })).toBe("reached");
+    expect(reachIn(trunk)).toBe("missing");
+  });
+
+  it("does not leave a switch by the link group on which it arrived", () => {
+    const behindSwitch = (lag: string): FabricSpec => ({
+      ...transit,
+      devices: { l3: inTransit(3), l4: inTransit(4), acc: { vlans: [99] } },
+      ports: { ...shut, "acc/a": { lag: "po1" }, "acc/b": { lag } },
+      links: ["acc/a l3/acc", "acc/b l4/acc"],
+    });
+    expect(reachIn(behindSwitch("po2"))).toBe("reached");
+    expect(reachIn(behindSwitch("po1"))).not.toBe("reached");
+  });
+
+  it("needs an address for each VTEP, which only a pair may share", () => {
+    const pair = { ...vtep(3), mlag: "pair" };
+    expect(duplicates(pods({ devices: { l2: pair, l3: pair } }))).toEqual([]);
+    const copied = { devices: { l4: vtep(2) } };
+    expect(duplicates(pods(copied))).toMatchObject([{ severity: "block", subjects: ["10.0.0.2", "l2", "l4"] }]);
+    expect([reachIn({}), reachIn(copied)]).toEqual(["reached", "missing"]);
+  });
+
+  it.each(["l2/s1", "s1/s2", "s2/l4"])("needs room at %s for the header of a default packet", (port) => {
+    const findingsWith = (mtu: number) => mtuPathState(pods({ ports: { [port]: { ...routed, mtu } } }));
+    expect(findingsWith(1550)).toEqual([]);
+    expect(findingsWith(1549)).toMatchObject([{ severity: "warn", certainty: "yes", subjects: [port, "web"] }]);
   });
 });

@@ -33,8 +33,6 @@ export interface ReachMove {
   readonly unread: readonly FabricEnd[];
   readonly assumed: readonly FabricEnd[];
   readonly doubts: readonly string[];
-  /** The move uses a standby uplink of a host whose active uplink works. */
-  readonly isStandby?: boolean;
 }
 
 export function placeAt(domain: VlanDomain, bridge: Bridge, devices: readonly string[]): ReachPlace {
@@ -53,27 +51,29 @@ export function databaseGaps(index: FabricIndex, place: ReachPlace, before?: Rea
   });
 }
 
-/** @param ends source and destination of the search. All other places must be forwarding bridges. */
-export function movesFrom(index: FabricIndex, place: ReachPlace, ends: readonly string[]): readonly ReachMove[] {
-  const { bridge } = place;
-  if (bridge === undefined) return leavesOverlay(index, place, ends);
-  return [
-    ...overBundles(index, place, bridge, ends),
-    ...withinBridge(index, place, bridge, ends),
-    ...entersOverlay(index, place),
-  ];
-}
-
-function overBundles(
+/**
+ * @param ends source and destination of the search. All other places must be forwarding bridges.
+ * @param link limits the moves to those over this link. Default: all but the idle standby uplinks of hosts.
+ */
+export function movesFrom(
   index: FabricIndex,
   place: ReachPlace,
-  bridge: Bridge,
   ends: readonly string[],
+  link?: string,
 ): readonly ReachMove[] {
-  return bridgeTable(index)
+  const { bridge, domain } = place;
+  if (bridge === undefined) return leavesOverlay(index, place, ends);
+  const overBundles = bridgeTable(index)
     .bundlesOf(bridge)
-    .filter(({ far, nearDevices }) => isSame(nearDevices, place.devices) && isPassable(far, ends))
+    .filter(
+      (view) =>
+        isPassable(view.far, ends) &&
+        isSame(view.nearDevices, place.devices) &&
+        (link === undefined ? !isIdleStandby(index, domain, view) : view.bundle.links.includes(link)),
+    )
     .flatMap((view) => movesBy(index, place, view, ends));
+  const others = [...withinBridge(index, place, bridge, ends), ...entersOverlay(index, place)];
+  return [...overBundles, ...others.filter(({ links }) => link === undefined || links.includes(link))];
 }
 
 const isPassable = (bridge: Bridge, ends: readonly string[]): boolean =>
@@ -96,8 +96,7 @@ function movesBy(
     .filter(({ device }) => !ends.includes(device))
     .map((port): Gap => ({ kind: "port", port, vlan: domain.vlanAt(port.device) ?? 0 }));
   const gaps = [...found.gaps, ...routed, ...databaseGaps(index, to, before)];
-  const isStandby = isIdleStandby(index, domain, view);
-  return [{ to, links: view.bundle.links, gaps, unread: found.unread, assumed: found.assumed, doubts, isStandby }];
+  return [{ to, links: view.bundle.links, gaps, unread: found.unread, assumed: found.assumed, doubts }];
 }
 
 function withinBridge(

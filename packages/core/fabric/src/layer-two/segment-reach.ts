@@ -127,7 +127,10 @@ function whyNoVlan(index: FabricIndex, { name, segment }: VlanDomain, device: st
   return `${name} does not exist in ${index.siteOf(device) ?? "the site"}, the site of ${device}`;
 }
 
-/** Fast path for the most common case: both directions have a known path. */
+/**
+ * Returns the path that frames really take, if both directions have a known one. The search reaches the same devices,
+ * except that it does not follow frames through another VLAN and back.
+ */
 function sureReach(
   index: FabricIndex,
   segment: string | undefined,
@@ -189,8 +192,7 @@ function cheapestReach(
     settled.add(current.place.key);
     assert(settled.size <= limits.devicesVisited, "a search for reach visits a bounded number of places");
     const only = current.previous === undefined ? options.firstLink : undefined;
-    for (const move of movesFrom(index, current.place, [from, to]))
-      if (only === undefined ? move.isStandby !== true : move.links.includes(only)) visit(move.to, current, move);
+    for (const move of movesFrom(index, current.place, [from, to], only)) visit(move.to, current, move);
   }
   const permitted =
     options.mayChange === undefined && options.mayDefine === undefined ? "" : " with the allowed changes";

@@ -61,9 +61,8 @@ export function stretchesOf(trip: Trip, hops: readonly Hop[]): readonly Stretch[
   const walk: Walk = { index: trip.index, stretches: [], distance: 0 };
   let { domain } = trip;
   let spot: Spot | undefined = new Map([[trip.from, 1]]);
-  for (const hop of hops) {
-    const exits = hop.kind === "bundle" ? hop.step.view.nearDevices : hop.from.devices;
-    spot = gather(walk, domain, spot, exits);
+  for (const [at, hop] of hops.entries()) {
+    spot = gather(walk, domain, spot, exitsOf(trip, hop));
     if (spot === undefined) return undefined;
     spot =
       hop.kind === "bundle"
@@ -71,9 +70,17 @@ export function stretchesOf(trip: Trip, hops: readonly Hop[]): readonly Stretch[
         : overOverlay(walk, domain, spot, hop.to.devices);
     if (spot === undefined) return undefined;
     domain = hop.kind === "bundle" ? hop.step.domain : hop.domain;
+    // Routing may deliver a packet to either switch of a shared tunnel address, whatever the shortest path is.
+    if (hop.kind === "overlay" && hop.to.devices.length > 1) {
+      const left = peerDistances(trip.index, domain, exitsOf(trip, hops[at + 1]));
+      if (!hop.to.devices.every((device) => left.has(device))) return undefined;
+    }
   }
   return gather(walk, domain, spot, [trip.to]) === undefined ? undefined : walk.stretches;
 }
+
+const exitsOf = ({ to }: Trip, hop: Hop | undefined): readonly string[] =>
+  hop === undefined ? [to] : hop.kind === "bundle" ? hop.step.view.nearDevices : hop.from.devices;
 
 function gather(walk: Walk, domain: VlanDomain, spot: Spot, exits: readonly string[]): Spot | undefined {
   let current = spot;

@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { verdictOf } from "@trunkline/report";
 import type { FabricReport } from "@trunkline/report";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createReport } from "./create-report.ts";
@@ -197,4 +198,25 @@ test("a recording of a manager gives its findings, and names the NICs that are n
   expect(report.unchecked.find(({ kind }) => kind === "vm-networks")?.items).toMatchObject([{ name: "db/net1" }]);
   expect(page).toContain("Recordings of managers");
   await expect(run({}, [write("cut.jsonl", lines.join("\n").slice(0, -9))])).rejects.toThrow("line 5 of the recording");
+});
+
+test("unread lines are counted in the headline, grouped by command, and can be accepted", async () => {
+  const paths = [join(folder, "switches"), join(folder, "rvtools")];
+  const healthy = await run({}, paths);
+  for (const name of ["east-agg1", "east-agg2"])
+    edit(`switches/${name}.cfg`, (text) =>
+      text.replaceAll(/ {2}description esx.*\n/g, "$&  ip verify source SECRET\n"),
+    );
+  const open = await run({}, paths);
+  expect(verdictOf(open.report).cells.unknown).toBeGreaterThan(verdictOf(healthy.report).cells.unknown);
+  expect(verdictOf(open.report).headline).toContain(`${verdictOf(open.report).cells.unknown} unknown`);
+  expect(open.report.unreadCommands).toMatchObject([
+    { command: "ip verify", isAccepted: false, devices: ["east-agg1", "east-agg2"] },
+  ]);
+  const accepted = await run({ accept: ["ip verify", "ip"] }, paths);
+  expect(accepted.report.clusters).toEqual(healthy.report.clusters);
+  expect(accepted.report.unreadCommands).toMatchObject([{ command: "ip verify", isAccepted: true }]);
+  expect(accepted.page).toMatch(/Accepted lines.*<code>ip verify</s);
+  expect(accepted.stderr).toContain('no unread line has the command "ip"');
+  expect(open.page + open.stdout).not.toContain("SECRET");
 });

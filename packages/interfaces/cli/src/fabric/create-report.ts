@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import { counted, countsText, fabricReport, pageStart, placeText, reportPage, verdictOf } from "@trunkline/report";
 import type { FabricReport } from "@trunkline/report";
 import type { GlobalOptions } from "../context.ts";
@@ -11,6 +11,7 @@ export interface ReportOptions extends GlobalOptions {
   readonly out?: string;
   readonly force?: boolean;
   readonly vmotion?: string;
+  readonly accept?: readonly string[];
   readonly failOn: "block" | "warn" | "never";
 }
 
@@ -23,10 +24,13 @@ export async function createReport(paths: readonly string[], options: ReportOpti
   const { fabric, sources } = await readInputs(paths, options);
   for (const { name, kind, why } of sources.files) if (kind === "unused") note(`${name} was not used: ${why}`);
   const report = fabricReport(fabric, sources);
-  const { headline, critical, warnings, restrictedVms, skippedFiles, fails } = verdictOf(report);
+  for (const accepted of options.accept ?? [])
+    if (report.unreadCommands.every(({ command }) => command !== accepted))
+      note(`no unread line has the command "${accepted}"; --accept needs a command as the report lists it`);
+  const { headline, critical, warnings, restrictedVms, skippedFiles, cells, fails } = verdictOf(report);
   if (out !== undefined) writeFileSync(out, reportPage(report, new Date()));
   if (options.json === true)
-    printJson({ summary: { headline, critical, warnings, restrictedVms, skippedFiles }, ...report });
+    printJson({ summary: { headline, critical, warnings, restrictedVms, skippedFiles, cells }, ...report });
   else printText(summaryText(report, headline));
   note(out === undefined ? "add --out report.html for the whole report" : `the report was written to ${out}`);
   process.exitCode = fails[failOn] ? exitCode.failed : exitCode.success;
@@ -42,7 +46,7 @@ function demandReplaceable(path: string): void {
 }
 
 function summaryText(report: FabricReport, headline: string): Lines {
-  const { problems, trombones, unchecked } = report;
+  const { problems, trombones, unchecked, unreadCommands, files } = report;
   const serious = problems.filter(({ severity }) => severity !== "info");
   return [
     countsText(report).join(", "),
@@ -61,5 +65,12 @@ function summaryText(report: FabricReport, headline: string): Lines {
           `trombone: ${isWithinSite ? crossing?.from : site} reaches the gateway of ${counted(vlans.length, "VLAN")} ${isWithinSite ? `on ${routers.join(", ")}` : `in ${routerSite}`}${doubt === undefined ? "" : " (not certain)"}`,
       ),
     ...unchecked.map(({ what }) => `not checked: ${what}`),
+    ...unreadCommands.map(({ command, isAccepted, places }) => {
+      const lines = `${counted(places.length, "line")}, first at ${places.slice(0, 1).map(placeText).join("")}`;
+      return isAccepted
+        ? `accepted: "${command}", ${lines}`
+        : `not understood: "${command}", ${lines}; if harmless, add ${commandLine`--accept ${command}`}`;
+    }),
+    ...files.flatMap(({ name, version }) => (version === undefined ? [] : [`judged: ${name} (${version})`])),
   ];
 }

@@ -12,6 +12,7 @@ import { recordingsIn, withRecordings } from "./report-recordings.ts";
 interface InputOptions {
   readonly out?: string;
   readonly vmotion?: string;
+  readonly accept?: readonly string[];
 }
 
 /** @throws fabric.import if no file can be used, and the error of any file that was named directly and is invalid. */
@@ -63,16 +64,15 @@ export async function readInputs(
   const linked = new Set(fabric.links.flatMap(({ a, b }) => [endName(a), endName(b)]));
   const openTrunks = configs?.openTrunks.filter((trunk) => !linked.has(endName(trunk))) ?? [];
   const notes = [...(known?.notes ?? []), ...(exported?.notes ?? []), ...managed.notes];
+  // The list of files has these reasons already.
+  const unusedNames = new Set(files.flatMap(({ name, why }) => (why === undefined ? [] : [name])));
+  const unusedNotes = new Set([...sheets].map((name) => unusedSheet(exported, name)?.note));
   return {
     fabric,
     sources: {
       files,
-      notes: notes.filter(
-        ({ path, message }) =>
-          !files.some(
-            ({ name, why }) => why !== undefined && (path === name || whyUnused(name, message) !== undefined),
-          ),
-      ),
+      notes: notes.filter(({ path, message }) => !unusedNames.has(path) && !unusedNotes.has(message)),
+      accepted: options.accept,
       places: configs?.places ?? new Map(),
       unknownNetworks,
       switches: configs,
@@ -97,7 +97,7 @@ const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
 
 /** Spares hundreds of configurations the search for column titles. */
 const mayBeSheet = ({ name, text }: SavedFile): boolean =>
-  /\.(?:[ct]sv|xls[xm]|zip)$/i.test(name) || /^(?:PK|[^\n]{0,200}[,;\t])/.test(text);
+  (/\.(?:[ct]sv|xls[xm]|zip)$/i.test(name) && /\S/.test(text)) || /^(?:PK|[^\n]{0,200}[,;\t])/.test(text);
 
 /** A JSON device usually begins with its name, but tools such as `jq -S` sort the keys. */
 const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
@@ -121,33 +121,26 @@ function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undef
   }
 }
 
-/**
- * Matches import errors that only skip a file, because other files may still give a report. Exceeded limits end the
- * command.
- */
-const noConfiguration = /contains no switch configuration$|which is not supported$/;
-
+/** Without a configuration, other files may still give a report. Exceeded limits end the command. */
 function configsIn(files: readonly SavedFile[], record: Recorder): ConfigImport | undefined {
   try {
     const configs = importConfigs(files);
     record(configs.files);
     return configs;
   } catch (error) {
-    if (!(error instanceof TrunklineError) || !noConfiguration.test(error.message)) throw error;
+    if (!(error instanceof TrunklineError) || error.details["hasNoConfiguration"] !== true) throw error;
+    const { path, unsupported } = error.details;
     const why = (name: string): string =>
-      error.details["path"] === name
-        ? error.message.replace(name, "it")
+      path === name && typeof unsupported === "string"
+        ? `it is a configuration of ${unsupported}, which is not supported`
         : "it is not a supported switch configuration, RVTools export, recording or fabric document";
     record(files.map(({ name }) => unused(name, why(name))));
     return undefined;
   }
 }
 
-/** Returns the reason if a note of the RVTools import says that the file was not used. */
-function whyUnused(file: string, note: string): string | undefined {
-  const [name, why] = note.split(" is not used: ");
-  return name === file || name === basename(file) ? why : undefined;
-}
+const unusedSheet = (exported: ReturnType<typeof importRvtools> | undefined, file: string) =>
+  exported?.unusedFiles.find(({ name }) => name === file || name === basename(file));
 
 function exportIn(
   sheets: readonly string[],
@@ -160,7 +153,7 @@ function exportIn(
     const exported = importRvtools(sheets, options);
     record(
       sheets.map((name): InputFile => {
-        const [why] = exported.notes.flatMap(({ message }) => whyUnused(name, message) ?? []);
+        const why = unusedSheet(exported, name)?.why;
         return why === undefined ? { name, kind: "rvtools" } : { ...unused(name, why), content: "unrelated" };
       }),
     );

@@ -157,3 +157,89 @@ test.each([
 ])("the fabric document %j is read", async (text) => {
   expect((await reportOf(new Map([["fabric.yaml", text]]))).counts.switches).toBe(2);
 });
+
+test("an access list for outgoing frames is judged by its rules", async () => {
+  const stateWith = async (rule: string) => {
+    const list = `ip access-list extended OUT; ${rule}; permit ip any any`;
+    return cellsOf(await siteReport(add("a2", list, "interface Te1/0/1; ip access-group OUT out")), 10)[1]?.state;
+  };
+  expect([await stateWith("deny tcp any any eq 23"), await stateWith("deny tcp any any")]).toEqual(["ok", "unknown"]);
+});
+
+test("DHCP snooping needs a trusted port or a relay", async () => {
+  const snooping = add("a2", "ip dhcp snooping vlan 10", "ip dhcp snooping");
+  expect(texts(await siteReport(snooping))).toEqual([expect.stringMatching(/^warn: DHCP snooping on a2 .* VLAN 10:/)]);
+  for (const remedy of [
+    "interface Port-channel1; ip dhcp snooping trust",
+    "interface Vlan10; ip helper-address 10.9.9.9",
+    "no ip dhcp snooping",
+  ])
+    expect(texts(await siteReport(snooping, add("a2", remedy)))).toEqual([]);
+});
+
+test("only VRRP may use the address of a router as that of the gateway", async () => {
+  const gateway = (group: string): Edit =>
+    all(
+      ...[1, 2].map((n) =>
+        add(`n${n}`, `interface Vlan40; no shutdown; ip address 10.0.40.${n}/24; ${group} 10.0.40.1`),
+      ),
+    );
+  expect(texts(await siteReport(gateway("vrrp 4;  address")))).toEqual([]);
+  expect(texts(await siteReport(gateway("hsrp 4;  ip")))).toEqual([
+    expect.stringMatching(/Vlan40 on n1 has 10.0.40.1 both/),
+  ]);
+});
+
+test("a VLAN that the peer link lacks cuts off the hosts on vPCs of their gateway", async () => {
+  const hostsOnVpcs: Edit = all(
+    (files) => {
+      for (const name of ["a1", "a2"]) files.delete(name);
+    },
+    ...["n1", "n2"].map((name) =>
+      replace(
+        name,
+        /description a(\d) Te1\/1\/(\d)\n channel-group (\d) mode active/g,
+        "description e$1 vmnic$2\n channel-group $3 mode on",
+      ),
+    ),
+    replace("vSwitch.csv", "srcid", "ip"),
+  );
+  const states = async (edit: Edit, vlan: number) =>
+    cellsOf(await siteReport(hostsOnVpcs, edit), vlan).map(({ state }) => state);
+  for (const vlan of [10, 20]) {
+    expect(await states(all(), vlan)).toEqual(["ok", "ok"]);
+    expect(
+      await states(add("n2", `interface port-channel9; switchport trunk allowed vlan remove ${vlan}`), vlan),
+    ).toEqual(["cut", "cut"]);
+  }
+});
+
+test("an unknown cell fails a run with --fail-on warn", async () => {
+  expect(verdictOf(await siteReport())).toMatchObject({ cells: { ok: 6, unknown: 0 }, fails: { warn: false } });
+  expect(verdictOf(await siteReport(add("a2", "interface Te1/0/1; ip verify source")))).toMatchObject({
+    headline: expect.stringContaining("VLAN cells: 3 ok, 3 unknown."),
+    fails: { block: false, warn: true },
+  });
+});
+
+test("a subnet that each switch has in two VLANs is one problem, and blames no neighbour", async () => {
+  const svis = (subnet: number): Edit =>
+    all(...[1, 2].map((n) => add(`n${n}`, `interface Vlan40; no shutdown; ip address 10.0.${subnet}.${n + 5}/24`)));
+  expect(texts(await siteReport(svis(40)))).toEqual([]);
+  expect(texts(await siteReport(svis(10))).filter((text) => text.includes("10.0.10.0/24"))).toEqual([
+    "warn: 10.0.10.0/24 is the subnet of VLAN 10 and 40 on n1 and n2",
+  ]);
+});
+
+test("the HSRP groups of Catalysts are compared without a line that turns routing on", async () => {
+  const routers = (address: (n: number) => number): Edit =>
+    all(
+      ...[1, 2].map((n) =>
+        add(`a${n}`, `interface Vlan40; ip address 10.0.40.${n} 255.255.255.0; standby 4 ip 10.0.40.${address(n)}`),
+      ),
+    );
+  expect(texts(await siteReport(routers(() => 9)))).toEqual([]);
+  expect(texts(await siteReport(routers((n) => 8 + n)))).toEqual([
+    expect.stringMatching(/has the address 10.0.40.9 on a1/),
+  ]);
+});

@@ -205,3 +205,126 @@ test("border gateways join sites with their own targets and multicast groups", a
   expect(health(await vxlanReport("nx-os", sites))).toEqual(healthy);
   expect(states(await vxlanReport("nx-os", sites, change("rewrite-evpn-rt-asn")))).toBe("ok,ok,cut");
 });
+
+test.each<LeafKind>(["eos", "nx-os", "aos-cx", "junos"])(
+  "%s: an uplink without an MTU has no room for the header",
+  async (kind) => {
+    const forgotten = change(/.* mtu 90\d\d\n/g);
+    const report = await vxlanReport(kind, forgotten);
+    expect(texts(report)).toEqual([
+      expect.stringMatching(
+        /^warn: VLAN 10 needs MTU 1500, l3\S+9 allows 1500; VXLAN adds 50 bytes.* holds for VLAN 20/,
+      ),
+    ]);
+    expect(health(await vxlanReport(kind, forgotten, add("l3", ...(serious(report)[0]?.commands ?? []))))).toEqual(
+      healthy,
+    );
+  },
+);
+
+test.each<LeafKind>(["ios", "nclu"])("%s: an uplink whose default MTU is unknown is an open question", async (kind) => {
+  const questionsOf = ({ unchecked }: FabricReport) => unchecked.filter((one) => one.kind === "tunnel-mtus");
+  expect(questionsOf(await vxlanReport(kind))).toEqual([]);
+  const report = await vxlanReport(kind, change(/.* mtu 9000\n/g));
+  expect([texts(report), questionsOf(report)]).toMatchObject([
+    [],
+    [{ items: [{ name: expect.stringMatching(/^l3/) }] }],
+  ]);
+});
+
+test("EOS takes the MTU of routed ports from its interface defaults", async () => {
+  expect(health(await vxlanReport("eos", change(" mtu 9000\n"), add("l3", "interface defaults; mtu 9000")))).toEqual(
+    healthy,
+  );
+});
+
+test.each<LeafKind>(["eos", "nx-os", "junos", "nvue"])("%s: a copied tunnel address is one problem", async (kind) => {
+  const report = await vxlanReport(kind, change("10.2.0.3", "10.2.0.2"));
+  expect(health(report)).toEqual([
+    expect.stringMatching(/^block: l2 and l3 have the same tunnel address/),
+    expect.stringMatching(/cut,cut$|^cut,\w+,cut|^cut,cut/),
+    expect.stringContaining("cut"),
+  ]);
+  expect(serious(report)[0]?.places).toHaveLength(2);
+});
+
+/** l2 and l3 share an Ethernet segment to a switch that does not route. */
+const ethernetSegment = all(
+  ...[2, 3].map((n) =>
+    add(
+      `l${n}`,
+      "interface Port-Channel5; switchport mode trunk; evpn ethernet-segment;  identifier 0000:0000:0000:0000:0005",
+      `interface Ethernet5; description acc Ethernet${n}; channel-group 5 mode active`,
+    ),
+  ),
+  add(
+    "acc",
+    "!RANCID-CONTENT-TYPE: arista",
+    "hostname acc",
+    "vlan 10,20",
+    "interface Port-Channel1; switchport mode trunk",
+    ...[2, 3].map((n) => `interface Ethernet${n}; description l${n} Ethernet5; channel-group 1 mode active`),
+  ),
+);
+
+test.each([
+  [/no routed way/, add("l3", "interface Ethernet9; shutdown")],
+  [/no routed way/, add("spine", "interface Ethernet3; shutdown")],
+  [/shut down the source/, add("l3", "interface Loopback1; shutdown")],
+  [/route target 3:20/, change("both 1:20", "both 3:20")],
+])("the other leaf of an Ethernet segment does not hide the fault %s", async (problem, fault) => {
+  expect(health(await vxlanReport("eos", ethernetSegment))).toEqual(healthy);
+  const report = await vxlanReport("eos", ethernetSegment, fault);
+  expect([states(report), states(await vxlanReport("eos", fault))]).toEqual(["ok,ok,cut", "ok,ok,cut"]);
+  expect(serious(report)[0]).toMatchObject({ severity: "block", message: expect.stringMatching(problem) });
+});
+
+test("a leaf without known cables needs one routed interface that is not shut down", async () => {
+  const closed = all(add("l3", "interface Ethernet9; shutdown"), (files) => void files.delete("spine"));
+  const unnumbered = add("l3", "interface Ethernet8; no switchport; ip address unnumbered Loopback1");
+  expect(texts(await vxlanReport("eos", closed))).toContainEqual(expect.stringMatching(/l3 has no routed way/));
+  expect(texts(await vxlanReport("eos", closed, unnumbered)).join()).not.toContain("no routed way");
+});
+
+test("a list that AOS-CX applies to a VLAN is judged by its rules", async () => {
+  const filtered = async (rule: string) =>
+    await vxlanReport(
+      "aos-cx",
+      add("l3", `access-list ip A; 10 ${rule}; 20 permit any any any`, "vlan 20; apply access-list ip A in"),
+    );
+  expect(health(await filtered("deny tcp any any eq 23"))).toEqual(healthy);
+  const report = await filtered("deny any 10.0.0.0/8 any");
+  expect([states(report), report.unreadCommands]).toMatchObject(["ok,ok,unknown", [{ command: "apply access-list" }]]);
+});
+
+test("the removal of a setting from a port of Cumulus is not dropped", async () => {
+  expect(states(await vxlanReport("nvue", add("l3", "nv unset interface swp1 description")))).toBe("ok,ok,ok");
+  expect(states(await vxlanReport("nvue", add("l3", "nv unset bridge domain br_default vlan 20")))).toBe(
+    "ok,ok,unknown",
+  );
+});
+
+test("an abbreviated VXLAN interface is read", async () => {
+  const short = onLeaves((leaf) => replace(leaf, "interface Vxlan1", "int vx1"));
+  expect(health(await vxlanReport("eos", short))).toEqual(healthy);
+  expect(texts(await vxlanReport("eos", short, change(" vxlan vlan 20 vni 5020\n")))).toEqual([
+    expect.stringMatching(unmapped),
+  ]);
+});
+
+test("a leaf that only routes between VNIs needs its tunnels too", async () => {
+  const routing = onLeaves((leaf) =>
+    add(leaf, "vlan 99; vn-segment 5099", "interface nve1; member vni 5099 associate-vrf"),
+  );
+  const onlyRouting = all(
+    routing,
+    onLeaves((leaf) => replace(leaf, /^ vn-segment 50[12]0\n/gm, "")),
+    (files) => {
+      for (const name of files.keys()) if (name.endsWith(".csv")) files.delete(name);
+    },
+  );
+  expect(texts(await vxlanReport("nx-os", onlyRouting))).toEqual([]);
+  expect(texts(await vxlanReport("nx-os", onlyRouting, add("l3", "interface nve1; shutdown")))).toEqual([
+    expect.stringMatching(/^warn: l3 has shut down its VXLAN interface/),
+  ]);
+});

@@ -63,6 +63,8 @@ export interface FileUse {
   readonly name: string;
   readonly kind: "configuration" | "neighbours" | "mac-table" | "vlan-table" | "cables" | "sites" | "unused";
   readonly device?: string;
+  /** Names the version that was read, if the input has several of the device. */
+  readonly version?: string;
   /** The reason why an unused file was not read. */
   readonly why?: string;
   /** An unused file has an older version of a used one, or nothing that looks like network data. Default: data is missing. */
@@ -87,6 +89,8 @@ export interface LeafFault extends TunnelFault {
 
 export interface TunnelFault {
   readonly kind: Conflict | "defect" | "unmapped" | "sessions";
+  /** Tells the defects of a leaf apart. */
+  readonly cause?: string;
   /** The leaf that needs the change. */
   readonly device: string;
   readonly message: string;

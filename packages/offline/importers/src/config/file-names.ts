@@ -15,8 +15,21 @@ const partsOf = (path: string): readonly string[] =>
 /** Returns the file's name without its extension, or the name of its folder if all switches would use the same name. */
 export const nameOfFile = (path: string): string => partsOf(path).at(-1) ?? path;
 
-const versionWords =
-  /[-_. ]*(?:(?:19|20)\d\d[-_.]?\d\d(?:[-_.]?\d\d)?(?:[-_T ]\d\d[-_:.]?\d\d(?:[-_:.]?\d\d)?)?|(?<![a-z])(?:old|new|bak|orig|startup|running|previous|current|latest)(?![a-z]))/gi;
+const dates = /(?<!\d)(?:19|20)\d\d[-_.]?\d\d(?:[-_.]?\d\d)?(?:[-_T ]\d\d[-_:.]?\d\d(?:[-_:.]?\d\d)?)?/g;
+/** The command `archive` of IOS adds a time without a year, and a number that a reload resets. */
+const archiveSuffix = /[a-z]{3}-+\d\d?-\d\d-\d\d-\d\d(?:\.\d+)?(?:-[a-z]{2,5})?-\d+$/;
+const ageWords = /(?<![a-z])(?:old|bak|orig|previous|startup)(?![a-z])|~$/gi;
+const otherWords = /(?<![a-z])(?:new|running|current|latest)(?![a-z])/;
+const versionWords = new RegExp(
+  `[-_. ]*(?:${[dates, archiveSuffix, ageWords, otherWords].map(({ source }) => source).join("|")})`,
+  "gi",
+);
+
+/** Returns the digits of all dates in the path, from the year to the second. */
+export const dateInPath = (path: string): string => (path.match(dates) ?? []).join("").replaceAll(/\D/g, "");
+
+/** Counts the words that mark a file as an earlier state. */
+export const ageWordsIn = (path: string): number => path.match(ageWords)?.length ?? 0;
 
 const withoutVersion = (path: string): readonly string[] => partsOf(path.replaceAll(versionWords, ""));
 
@@ -43,8 +56,6 @@ export function nameByFolders(configs: readonly SwitchConfig[]): void {
   }
 }
 
-export const isBackup = ({ file }: SwitchConfig): boolean => /startup|\.(?:bak|old|orig)$|~$/i.test(file);
-
 /** False if the configuration may be that of another switch with the same host name. */
 export function isVersionOf(old: SwitchConfig, used: SwitchConfig): boolean {
   if (old.interfaces.size === 0 || withoutVersion(old.file).join() === withoutVersion(used.file).join()) return true;
@@ -53,7 +64,7 @@ export function isVersionOf(old: SwitchConfig, used: SwitchConfig): boolean {
     const own = addressed.filter(({ role }) => role === "management" || role === "loopback");
     return (own.length > 0 ? own : addressed).map(({ addresses }) => addresses[0]).join();
   });
-  return before === now && (before !== "" || isBackup(old));
+  return before === now && (before !== "" || ageWordsIn(old.file) > ageWordsIn(used.file));
 }
 
 /** Returns the frr.conf or Quagga.conf of each file `interfaces` of Cumulus Linux, by the name of that file. */

@@ -14,7 +14,7 @@ import {
   withKnownCables,
 } from "@trunkline/fabric";
 import type { Device, NoteList, PortHint } from "@trunkline/fabric";
-import { defined, grouped } from "@trunkline/model";
+import { TrunklineError, defined, grouped } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { ConfigImport, DevicePlaces, FileUse, SavedFile } from "./config-import.ts";
 import { Cabling } from "./network/cabling.ts";
@@ -33,7 +33,9 @@ import { overlayOf } from "./network/vxlan.ts";
 import { readFile } from "./read-files.ts";
 import type { FileContent } from "./read-files.ts";
 import type { SwitchConfig } from "./switch-config.ts";
-import { isBackup, isVersionOf, nameByFolders, routingFiles } from "./file-names.ts";
+import { nameByFolders, routingFiles } from "./file-names.ts";
+import { chooseVersion, versionText } from "./versions.ts";
+import type { Choice, Rival } from "./versions.ts";
 
 /** @throws fabric.import if no file contains a configuration, or if there are too many interfaces. */
 export function importConfigs(files: readonly SavedFile[]): ConfigImport {
@@ -93,7 +95,8 @@ function withMembers({ interfaces }: SwitchConfig, commands: readonly string[]):
 
 function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "readAgain" | "importAgain"> {
   const notes = noteList();
-  const switches = switchesOf(contents, notes);
+  const choices = choicesOf(contents);
+  const switches = switchesOf(choices, notes);
   const names = switchNames(switches);
   const facts = savedFacts(contents, names, notes);
   for (const { name, config } of switches)
@@ -180,7 +183,7 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
     places: [place],
   } of context.overlay.faults.evident.filter(({ isMistake, kind }) => isMistake || kind !== "sessions"))
     notes.add(`${place?.file}:${place?.line}`, message);
-  const uses = fileUses(contents, switches, facts);
+  const uses = fileUses(contents, choices, facts);
   for (const { name, why } of uses) if (why !== undefined) notes.add(name, `is not used: ${why}`);
   return {
     fabric: sortedFabric(sanitizeFabric(fabric, notes)),
@@ -207,58 +210,74 @@ function readFiles(files: readonly SavedFile[], routing: ReadonlyMap<string, Sav
   });
   if (contents.some(({ configs }) => configs.length > 0)) return contents;
   const foreign = contents.find(({ unsupported }) => unsupported !== undefined);
-  throw importError(
+  const error = importError(
     foreign?.name ?? (files.length === 1 ? (files[0]?.name ?? "") : ""),
     foreign === undefined
       ? "contains no switch configuration"
       : `is a configuration of ${foreign.unsupported}, which is not supported`,
     "Use the running configurations of Cisco IOS or NX-OS, Arista EOS, Aruba AOS-CX, Dell OS10, Junos or Cumulus Linux.",
   );
+  const details = { ...error.details, hasNoConfiguration: true, unsupported: foreign?.unsupported ?? null };
+  throw new TrunklineError(error.code, error.message, { details, hint: error.hint });
 }
 
-/** Of several configurations with one host name the last file counts, because dated backups sort by age. */
-function switchesOf(contents: readonly FileContent[], notes: NoteList): readonly Switch[] {
-  const byName = new Map<string, SwitchConfig>();
-  for (const config of contents.flatMap(({ configs }) => configs)) {
-    config.name = deviceName(config.name);
-    const other = byName.get(config.name.toLowerCase());
-    const isWorse =
-      other !== undefined &&
-      ((isBackup(config) && !isBackup(other)) || (config.interfaces.size === 0 && other.interfaces.size > 0));
-    if (!isWorse) byName.set(config.name.toLowerCase(), config);
-  }
-  const configs = sortedBy([...byName.values()], ({ name }) => name);
+function choicesOf(contents: readonly FileContent[]): readonly Choice[] {
+  const configs = contents.flatMap((content) => content.configs);
+  for (const config of configs) config.name = deviceName(config.name);
+  const choices = [...grouped(configs, ({ name }) => name.toLowerCase()).values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : [chooseVersion([first, ...others])],
+  );
+  return sortedBy(choices, ({ chosen }) => chosen.name);
+}
+
+function switchesOf(choices: readonly Choice[], notes: NoteList): readonly Switch[] {
+  const configs = choices.map(({ chosen }) => chosen);
   for (const { name, file, remarks } of configs)
     for (const { line, message } of remarks) notes.add(`${file}:${line}`, `${name} ${message}`);
   return configs.map(switchOf);
 }
 
-function fileUses(
-  contents: readonly FileContent[],
-  switches: readonly Switch[],
-  facts: SavedFacts,
-): readonly FileUse[] {
-  const files = new Map(switches.map(({ name, config }) => [name.toLowerCase(), config]));
-  return contents.map(({ name, configs, unsupported, unsupportedName }): FileUse => {
-    const used = configs.find((config) => files.get(config.name.toLowerCase())?.file === name);
-    if (used !== undefined) return { name, kind: "configuration", device: used.name };
-    const [replaced] = configs;
-    const rival = files.get(replaced?.name.toLowerCase() ?? "");
-    if (replaced !== undefined && rival !== undefined && !isVersionOf(replaced, rival))
-      return {
+const rivalReasons: Readonly<Record<Rival["relation"], (chosen: SwitchConfig) => string>> = {
+  equal: ({ file, name }) => `${file} is the same configuration of ${name}`,
+  older: ({ file, name }) => `${file} is a newer configuration of ${name}`,
+  unordered: ({ file, name }) =>
+    `${file} is a different configuration of ${name}, and it is unknown which one is newer`,
+  "other-switch": ({ file, name }) => `${file} has the same host name ${name}, but may be another switch`,
+};
+
+function fileUses(contents: readonly FileContent[], choices: readonly Choice[], facts: SavedFacts): readonly FileUse[] {
+  const used = grouped(choices, ({ chosen }) => chosen.file);
+  const rivals = grouped(
+    choices.flatMap(({ chosen, rivals: own }) => own.map((rival) => ({ ...rival, chosen }))),
+    ({ config }) => config.file,
+  );
+  return contents.map(({ name, unsupported, unsupportedName, isEmpty }): FileUse => {
+    const [own = [], replaced = []] = [used.get(name), rivals.get(name)];
+    // A log of several switches may be the source of one, and leave the version of another open.
+    const open = replaced.find(({ relation }) => relation === "unordered" || relation === "other-switch");
+    if (open !== undefined) return { name, kind: "unused", why: rivalReasons[open.relation](open.chosen) };
+    const versions = own.flatMap((choice) => {
+      const text = versionText(choice);
+      return text === undefined ? [] : [`${choice.chosen.name}: ${text}`];
+    });
+    if (own[0] !== undefined)
+      return defined({
         name,
-        kind: "unused",
-        why: `${rival.file} has the same host name ${replaced.name}, but may be another switch`,
-      };
+        kind: "configuration",
+        device: own[0].chosen.name,
+        version: versions.join("; ") || undefined,
+      } as const);
+    if (isEmpty === true) return { name, kind: "unused", why: "it is empty, as after a failed backup" };
+    const [rival] = replaced;
     const why =
-      replaced !== undefined
-        ? `${rival?.file} is also a configuration of ${replaced.name}`
+      rival !== undefined
+        ? rivalReasons[rival.relation](rival.chosen)
         : unsupported !== undefined
           ? `it is a configuration of ${unsupported}, which is not supported`
           : "it is not a configuration, a neighbour table, a MAC table, a whole VLAN table or a CSV of cables or sites";
     if (unsupportedName !== undefined) return { name, kind: "unused", why, device: deviceName(unsupportedName) };
     return (
-      facts.uses.get(name) ?? { name, kind: "unused", why, content: replaced === undefined ? "unrelated" : "replaced" }
+      facts.uses.get(name) ?? { name, kind: "unused", why, content: rival === undefined ? "unrelated" : "replaced" }
     );
   });
 }

@@ -349,3 +349,11 @@ test("a similar system is refused by name, because its lines have other meanings
     "Dell OS9",
   );
 });
+
+test.each([
+  ["", "trunk 1,30 native 1"],
+  ["net add bridge bridge vids 40", "trunk 1,40 native 1"],
+])("NCLU puts the VLAN of an interface on the bridge, unless the commands list its VLANs: %j", (list, ports) => {
+  const text = `net add hostname a\nnet add vlan 30 ip address 10.0.30.1/24\nnet add interface swp1 bridge trunk\n${list}`;
+  expect(portTexts(onlyDevice(text))).toEqual({ swp1: ports });
+});

@@ -11,12 +11,14 @@ import { macRowsIn } from "./tables/mac-tables.ts";
 import type { MacRow } from "./tables/mac-tables.ts";
 import { neighboursIn } from "./tables/neighbour-tables.ts";
 import type { Neighbour } from "./tables/neighbour-tables.ts";
+import { latestOutput, showsConfig } from "./text/latest-output.ts";
 import { syntaxOf } from "./text/platform.ts";
 import { sectionsOf } from "./text/saved-lines.ts";
 import type { Section } from "./text/saved-lines.ts";
 import { nameOfFile } from "./file-names.ts";
 import { vlanRowsIn } from "./tables/vlan-tables.ts";
 import type { VlanRow } from "./tables/vlan-tables.ts";
+import { versionOf } from "./versions.ts";
 
 export interface FileContent {
   readonly name: string;
@@ -27,6 +29,8 @@ export interface FileContent {
   readonly unsupported?: string;
   /** The host name in that configuration. */
   readonly unsupportedName?: string;
+  /** The file has no content, as after a failed backup. */
+  readonly isEmpty?: boolean;
 }
 
 export interface SavedTables {
@@ -51,12 +55,13 @@ export function readFile(
   const csv = csvTableOf(text);
   if (csv !== undefined && (csv.kind === "sites" || csv.hasHeader)) return { name, configs: [], tables: [], csv };
   const sections = sectionsOf(text);
+  const routingLines = sectionsOf(routing?.text ?? "").flatMap((section) => section.lines);
   const firstHost = sections.find(({ host }) => host !== undefined)?.host;
   const configs: SwitchConfig[] = [];
   const tables: SavedTables[] = [];
   let unsupported: string | undefined;
   for (const [host, own] of grouped(sections, (section) => section.host ?? firstHost)) {
-    const lines = configSections(own).flatMap((section) => section.lines);
+    const { lines, doubts, ...choice } = latestOutput(own);
     const syntax = syntaxOf(lines);
     for (const command of syntax === undefined ? [] : (typed[configs.length] ?? []))
       lines.push({ number: 0, indent: command.length - command.trimStart().length, text: command.trim() });
@@ -64,17 +69,14 @@ export function readFile(
     if (syntax?.kind === "unsupported") unsupported = syntax.system;
     else if (syntax?.kind === "junos") config = readJunos(name, lines);
     else if (syntax?.kind === "cumulus")
-      config = readCumulus(
-        syntax.syntax,
-        name,
-        lines,
-        routing && { name: routing.name, lines: sectionsOf(routing.text).flatMap((section) => section.lines) },
-      );
+      config = readCumulus(syntax.syntax, name, lines, routing && { name: routing.name, lines: routingLines });
     else if (syntax?.kind === "indented") config = readIndented(syntax.platform, name, lines);
     if (config?.name === "" && config.interfaces.size === 0) config = undefined;
     if (config !== undefined) {
       const stated = [config.name, host ?? ""].find((one) => one !== "" && !factoryNames.test(one));
       Object.assign(config, { name: stated ?? nameOfFile(name), isNamedByFile: stated === undefined });
+      config.version = versionOf([...lines, ...routingLines], choice);
+      for (const doubt of doubts) config.unreadLines.push(doubt);
       configs.push(config);
     }
     const outputs = own.filter(({ command }) => command === undefined || !showsConfig.test(command));
@@ -95,20 +97,17 @@ export function readFile(
     tables,
     unsupported,
     unsupportedName,
+    isEmpty: configs.length + tables.length === 0 && unsupported === undefined && isFailedBackup(sections),
     csv: configs.length + tables.length === 0 ? csv : undefined,
   };
 }
 
-const showsConfig =
-  /^(?:do |sudo |n(?:et|v) )?(?:sh\w* (?:run|start|conf)|show(?: *\||$)|more \S*conf|wr\w* t|config show|cat )/i;
 const foreignName = /^ *(?:hostname |sysname |"hostname": ?|\/system identity\s+set name=)"?([\w.-]+)/m;
 const factoryNames = /^(?:switch|router|localhost|cumulus)$/i;
 
-/** Prefers the running configuration to the saved one. Text before the first prompt is then a login message. */
-function configSections(sections: readonly Section[]): readonly Section[] {
-  const shown = sections.filter(({ command }) => command !== undefined && showsConfig.test(command));
-  const running = shown.filter(({ command = "" }) => !/ start/.test(command));
-  if (shown.length === 0)
-    return sections.filter(({ command }) => command === undefined || !/^(?:sh|lldp|n(?:et|v) show)/i.test(command));
-  return running.length > 0 ? running : shown;
+/** A backup that has failed leaves no line, only the comments of the tool, or only the answer to its command. */
+function isFailedBackup(sections: readonly Section[]): boolean {
+  return sections.every(({ command, lines }) =>
+    command === undefined ? lines.every(({ text }) => /^(?:$|!|#$|% ?[A-Z])/.test(text)) : showsConfig.test(command),
+  );
 }

@@ -6,7 +6,7 @@ import { importError, parseAddress } from "@trunkline/fabric";
 import type { Platform, SpanningTree, VlanBits } from "@trunkline/fabric";
 import { remembered } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import type { BgpConfig, Remark, TunnelConfig } from "./tunnel-config.ts";
+import type { BgpConfig, Doubt, TunnelConfig } from "./tunnel-config.ts";
 
 export interface SwitchConfig {
   /** The fabric has no platform for Dell OS10, because Trunkline writes no commands for it. */
@@ -39,11 +39,14 @@ export interface SwitchConfig {
   stated?: StatedSettings;
   /** The name comes from the path of the file. */
   isNamedByFile?: boolean;
+  version?: SavedVersion;
   anycastMac?: string;
   otvSite?: string;
   otvSiteVlan?: number;
   /** VLANs with dynamic ARP inspection. */
   inspectedVlans?: VlanBits;
+  /** VLANs with DHCP snooping in which the switch is neither server nor relay. */
+  snooping?: { readonly vlans: VlanBits; readonly line: number };
   qos?: QosConfig;
   readonly routes: { readonly prefix: string; readonly via: string; readonly vrf?: string }[];
   readonly routingProtocols: Set<string>;
@@ -51,8 +54,19 @@ export interface SwitchConfig {
   readonly remarks: { readonly line: number; readonly message: string }[];
 }
 
+/** The facts that tell two configurations of a switch apart. */
+export interface SavedVersion {
+  /** Equal for configurations that differ only in comments. */
+  readonly digest: string;
+  /** The time in the header, as the clock of the switch shows it. */
+  readonly time?: { readonly clockMs: number; readonly zone?: string };
+  readonly isStartup: boolean;
+  /** Set if a log has several states of the switch: the first line of the output that was read. */
+  readonly outputs?: { readonly line: number; readonly hasLaterChanges: boolean };
+}
+
 /** A line that may affect traffic and is not understood. Its `text` has fixed words, because the line may have a secret. */
-export interface UnreadLine extends Remark {
+export interface UnreadLine extends Doubt {
   /** The interface that the line affects. Default: all. */
   readonly port?: string;
   /** Default: all. */
@@ -160,6 +174,8 @@ export interface InterfaceConfig {
   vrf?: string;
   /** IPv4 addresses with prefix length. The primary address is first. */
   readonly addresses: string[];
+  /** The interface routes without an IPv4 address of its own. */
+  isUnnumbered?: true;
   readonly gateways: GatewayConfig[];
   /** Names of the access lists for incoming frames. */
   accessLists?: { ip?: string; mac?: string };
@@ -168,7 +184,13 @@ export interface InterfaceConfig {
   overlayId?: string;
 }
 
-export type PortGuard = "port-security" | "bpdu-guard" | "bpdu-filter" | "bridge-assurance" | "arp-trust";
+export type PortGuard =
+  | "port-security"
+  | "bpdu-guard"
+  | "bpdu-filter"
+  | "bridge-assurance"
+  | "arp-trust"
+  | "dhcp-trust";
 
 export interface QosConfig {
   /** The conditions of each class, without the word `match`. */
@@ -277,10 +299,23 @@ export function markUnread(port: InterfaceConfig, subject: string, line: number)
   port.vlansLine = line;
 }
 
-export const unreadIn = (place: string, line: number): Remark => ({
+export const unreadIn = (place: string, line: number, written: string): Doubt => ({
   text: `has a line ${place} that Trunkline does not understand`,
+  command: commandOf(written),
   line,
 });
+
+/** Words after which every platform expects another keyword, and never a name or a secret. */
+const prefixWords =
+  /^(?:no|default|ip|ipv[46]|mac|switchport|apply|vxlan|route-target|family|ethernet-switching|(?:forwarding|switch|ether)-options|dot1x|aaa|port-access|l2-?protocol|evpn|nve)$/;
+
+/** Returns the keywords with which a line begins. */
+function commandOf(written: string): string {
+  const words = written.split(" ", 5);
+  const end = words.findIndex((word) => !prefixWords.test(word));
+  const keywords = words.slice(0, end < 0 ? undefined : end + 1).filter((word) => /^[a-z][a-z\d-]{1,31}$/.test(word));
+  return keywords.join(" ") || "other";
+}
 
 /** Descriptions are printed, so everything from a word that announces a secret is removed. */
 export function descriptionOf(text: string): string | undefined {

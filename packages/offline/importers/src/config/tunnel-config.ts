@@ -19,7 +19,7 @@ export interface VniControl {
   /** Faults that need no comparison with other leaves. */
   readonly defects: readonly Defect[];
   /** Set if the control plane cannot be judged. `text` continues the name of the switch. */
-  readonly doubt?: Remark;
+  readonly doubt?: Doubt;
   /** Missing if the VNI does not use EVPN. */
   readonly targets?: RouteTargets;
   /** The targets that a border gateway uses towards other domains, if they are separate. */
@@ -39,7 +39,16 @@ export interface Remark {
   readonly file?: string;
 }
 
+export interface Doubt extends Remark {
+  /** The keywords of the line, or of the line that is missing. Users accept all doubts with one command together. */
+  readonly command: string;
+}
+
 export interface Defect extends Remark {
+  /** Equal for defects that repeat one mistake in several VLANs. */
+  readonly cause: string;
+  /** No tunnel of the leaf works. */
+  readonly stopsAll?: boolean;
   /** @param model the settings of a leaf where the VNI works. */
   readonly repair?: (model: VniControl | undefined) => Commands;
 }

@@ -7,6 +7,7 @@ import { readSheets } from "../read-sheets.ts";
 import { readCsv } from "../tables/read-csv.ts";
 import { hasTable } from "../tables/table.ts";
 import { firstMissing, noteUnused } from "../unused-files.ts";
+import type { UnusedFile } from "../unused-files.ts";
 import { rvtoolsFabric } from "./rvtools-fabric.ts";
 import type { RvtoolsImport, RvtoolsOptions } from "./rvtools-fabric.ts";
 import {
@@ -23,7 +24,10 @@ import {
   vSwitch,
 } from "./sheets.ts";
 
-export function importRvtools(paths: readonly string[], options: RvtoolsOptions): RvtoolsImport {
+export function importRvtools(
+  paths: readonly string[],
+  options: RvtoolsOptions,
+): RvtoolsImport & { readonly unusedFiles: readonly UnusedFile[] } {
   const files = readSheets(paths, wanted);
   if (!files.sheets.some((sheet) => hasTable(sheet, vInfo)))
     throw new TrunklineError(
@@ -32,8 +36,8 @@ export function importRvtools(paths: readonly string[], options: RvtoolsOptions)
       { hint: 'Use the workbook of "Export all to Excel", or the folder or zip file with all CSV files.' },
     );
   const notes = new Notes();
-  noteUnused(files, wanted.kinds, notes);
-  return rvtoolsFabric(files.sheets, options, notes);
+  const unusedFiles = noteUnused(files, wanted.kinds, notes);
+  return { ...rvtoolsFabric(files.sheets, options, notes), unusedFiles };
 }
 
 /** Decides by the start of the file. Any archive counts, so that the import can say what is wrong with it. */

@@ -12,6 +12,8 @@ export interface HostVerdict {
   readonly why?: string;
   /** First subject of the finding about the cause. */
   readonly subject?: string;
+  /** The setting that closes a port on the path. */
+  readonly setting?: SettingFinding;
 }
 
 export type Network = Pick<Nic, "segment" | "network" | "attachment"> & { readonly peer?: string | undefined };
@@ -35,7 +37,9 @@ export function hostJudge(index: FabricIndex, settings: readonly SettingFinding[
         if (closed === undefined || described.state === "cut") return described;
         const { state, subject = "" } = hostVerdict(closed, nic, host, findLine);
         const setting = closers.get(subject) ?? settings.find(({ subjects }) => subjects[0] === subject);
-        return setting === undefined ? described : { state, why: setting.message, subject: setting.subjects[0] };
+        return setting === undefined
+          ? described
+          : { state, why: setting.message, subject: setting.subjects[0], setting };
       },
     );
 }
@@ -59,13 +63,8 @@ function withClosedPorts({ fabric }: FabricIndex, closers: ReadonlyMap<string, S
 }
 
 function hostVerdict(index: FabricIndex, nic: Network, host: string, findLine: LineFinder): HostVerdict {
-  const {
-    faults,
-    doubts,
-    portGroupProblem,
-    main = host,
-    uplinks,
-  } = nicState(index, { nic, vlan: nic.segment, peer: nic.peer }, host);
+  const state = nicState(index, { nic, vlan: nic.segment, peer: nic.peer }, host);
+  const { faults, doubts, portGroupProblem } = state;
   if (portGroupProblem !== undefined) return { state: "cut", why: portGroupProblem, subject: nic.network };
   const [doubt] = doubts;
   const fault = faults.find(isActive) ?? (doubt === undefined ? faults[0] : undefined);
@@ -74,12 +73,7 @@ function hostVerdict(index: FabricIndex, nic: Network, host: string, findLine: L
     return { state: fault.isStandby ? "standby" : "cut", why: problem, subject };
   }
   if (doubt === undefined) {
-    const line = findLine(
-      nic.segment,
-      host,
-      main,
-      uplinks?.open.map(({ link }) => link),
-    );
+    const line = findLine(nic.segment, state);
     return line === undefined ? ok : { state: "unknown", why: unreadText(line) };
   }
   const { why, subject } =

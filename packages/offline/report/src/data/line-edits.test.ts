@@ -30,7 +30,12 @@ test.skipIf(!hasDesigns).each([
   "%s: each edit of VLAN %i is a problem in its file, unknown or harmless",
   { timeout: 1_500_000 },
   (name, vlan, edited) => {
-    const design = readDesigns().get(name) ?? [];
+    // The virtual labs leave no room for the header of VXLAN on their routed links.
+    const design = (readDesigns().get(name) ?? []).map((file) =>
+      name.startsWith("eos")
+        ? { ...file, text: `interface defaults\n   mtu 9214\n!\n${file.text.replaceAll(/^ +mtu 1500\n/gm, "")}` }
+        : file,
+    );
     const healthy = reporterFor(design, vlan)(design);
     expect(healthy.problems.filter(({ severity, rule }) => severity !== "info" && rule !== "single-point")).toEqual([]);
     expect(new Set(healthy.clusters[0]?.rows[0]?.cells.map(({ state }) => state))).toEqual(new Set(["ok"]));

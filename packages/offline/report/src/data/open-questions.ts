@@ -1,5 +1,5 @@
 /** Lists the parts of a network that a report could not check, each with the file that would settle it. */
-import { endName, linkId, ordered, unknownCablesOf } from "@trunkline/fabric";
+import { endName, linkId, ordered, underlayLinks, unknownCablesOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import { countText } from "@trunkline/model";
 import type { ReportSources, SourcePlace } from "./sources.ts";
@@ -19,6 +19,7 @@ export interface OpenQuestion {
     | "ports"
     | "lines"
     | "settings"
+    | "tunnel-mtus"
     | "vlan-lists"
     | "routes"
     | "assumed-links"
@@ -28,7 +29,12 @@ export interface OpenQuestion {
     | "traffic";
   readonly what: string;
   readonly settledBy: string;
-  readonly items: readonly { readonly name: string; readonly why?: string; readonly place?: SourcePlace }[];
+  readonly items: readonly {
+    readonly name: string;
+    readonly why?: string;
+    readonly command?: string;
+    readonly place?: SourcePlace;
+  }[];
   /** A CSV to fill in and to add to the input. */
   readonly template?: string;
 }
@@ -155,9 +161,13 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ...ifAny(
       {
         kind: "lines",
-        settledBy:
-          "a copy of the configuration without these lines, once you have checked that they let the frames of VMs pass",
-        items: unreadLinesOf(sources).map(({ device, text, place }) => ({ name: device, why: text, place })),
+        settledBy: "--accept with each command, once you have checked that its lines let the frames of VMs pass",
+        items: unreadLinesOf(sources).map(({ device, text, command, place }) => ({
+          name: device,
+          why: text,
+          command,
+          place,
+        })),
       },
       (count) =>
         `The effect of ${countText(count, "line")} is unknown, so a VLAN that passes there is not proven to work.`,
@@ -172,6 +182,22 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
       },
       (count) =>
         `Limits on MAC addresses, ARP inspection, LACP modes, QoS and some guards are not read from Junos, Cumulus and AOS-CX, so they were not checked on ${countText(count, "switch", "switches")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "tunnel-mtus",
+        settledBy: "a fabric document with the MTU of these ports",
+        items: [
+          ...underlayLinks(
+            index,
+            switches.flatMap(({ name, vtep }) => (vtep === undefined ? [] : [name])),
+          ).values(),
+        ]
+          .flatMap(({ near, far }) => [near, far])
+          .filter((end) => index.port(end)?.mtu === undefined)
+          .map((end) => ({ name: endName(end), place: places.get(end.device)?.ports.get(end.port)?.port })),
+      },
+      (count) => `The MTU is unknown for ${countText(count, "port")} below VXLAN, so large packets may be lost there.`,
     ),
     ...ifAny(
       {

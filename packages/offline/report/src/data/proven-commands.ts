@@ -24,7 +24,7 @@ import { grouped } from "@trunkline/model";
 import { settingsAt } from "../settings/setting-finding.ts";
 import type { SettingFinding, TypedCommands } from "../settings/setting-finding.ts";
 import type { ReportSources } from "./sources.ts";
-import { concerns } from "./unread-lines.ts";
+import { concerns, isAccepted } from "./unread-lines.ts";
 
 /** The findings of one cause. The first gives the words. */
 export type FindingGroup = readonly [SettingFinding, ...SettingFinding[]];
@@ -235,7 +235,8 @@ function prove(
 const isOfTunnel = ({ group }: Draft): boolean => group[0].tunnel !== undefined;
 
 /** A tunnel has two ends, so all switches are imported again. Undefined if the result depends on the order. */
-function tunnelsAfter(index: FabricIndex, { switches }: ReportSources, drafts: readonly Draft[]) {
+function tunnelsAfter(index: FabricIndex, sources: ReportSources, drafts: readonly Draft[]) {
+  const { switches } = sources;
   const texts = drafts.flatMap((draft) => draft.texts);
   const [after, reversed] = [texts, texts.toReversed()].map((order) =>
     switches?.importAgain(
@@ -252,7 +253,10 @@ function tunnelsAfter(index: FabricIndex, { switches }: ReportSources, drafts: r
     after.tunnels.of(leaf, segment).length === 0 &&
     after.unreadLines
       .get(device)
-      ?.some((line) => line.port === undefined && concerns(line, index.vlanOf(segment, device) ?? 0)) !== true;
+      ?.some(
+        (line) =>
+          line.port === undefined && !isAccepted(sources, line) && concerns(line, index.vlanOf(segment, device) ?? 0),
+      ) !== true;
   const changed = after.fabric.devices.filter(
     ({ name, vtep }) => vtep !== undefined && !isSame(vtep, index.device(name)?.vtep),
   );
@@ -288,8 +292,13 @@ function deviceAfter(
     (!isSame(after, read(texts.toReversed())) || texts.some((text) => isSame(before, read([text]))))
   )
     return undefined;
+  // A switch that is read alone has no segments for its routed links, so only changed VLANs are taken over.
   const edited = new Map(
-    after.ports.filter((port, at) => !isSame(port, before.ports[at])).map((port) => [port.name, port]),
+    after.ports.flatMap((port, at) => {
+      const old = before.ports[at];
+      const kept = isSame(port.vlans, old?.vlans) ? index.port({ device: name, port: port.name })?.vlans : undefined;
+      return isSame(port, old) ? [] : [[port.name, { ...port, vlans: kept ?? port.vlans }] as const];
+    }),
   );
   if (!device.ports.every((port) => keepsTraffic(index, name, port, edited.get(port.name)))) return undefined;
   const ports = device.ports.map((port) => {

@@ -1,7 +1,7 @@
 /**
  * The data of a network report: problems, topology, VLANs by host, trombones, evacuations, sprawl and open questions.
- * The JSON output is this value, and the HTML page only presents it. The report names files and lines, but never
- * contains the text of a configuration.
+ * The JSON output is this value, and the HTML page only presents it. The report names files and lines, and of a line
+ * at most its first keywords.
  */
 import { indexFabric } from "@trunkline/fabric";
 import type { Fabric, ImportNote } from "@trunkline/fabric";
@@ -28,7 +28,8 @@ import { bridgedSegments, clusterMatrices, judgedClusters, switchMatrix, withRed
 import type { ClusterMatrix, VlanMatrix } from "./vlan-matrix.ts";
 import { wideTrunks } from "./wide-trunks.ts";
 import type { WideTrunk } from "./wide-trunks.ts";
-import { lineFinder } from "./unread-lines.ts";
+import { lineFinder, unreadCommands } from "./unread-lines.ts";
+import type { UnreadCommand } from "./unread-lines.ts";
 
 export interface FabricReport {
   readonly counts: Readonly<Record<"sites" | "switches" | "hosts" | "vms" | "vlans" | "links", number>>;
@@ -41,6 +42,7 @@ export interface FabricReport {
   readonly evacuations: Evacuations;
   readonly sprawl: readonly WideTrunk[];
   readonly unchecked: readonly OpenQuestion[];
+  readonly unreadCommands: readonly UnreadCommand[];
   readonly files: readonly InputFile[];
   readonly notes: readonly ImportNote[];
 }
@@ -78,6 +80,7 @@ export function fabricReport(fabric: Fabric, sources: ReportSources): FabricRepo
     evacuations: evacuated,
     sprawl: wideTrunks(index, sources),
     unchecked: openQuestions(index, sources),
+    unreadCommands: unreadCommands(sources),
     files: sources.files,
     notes: sources.notes,
   };

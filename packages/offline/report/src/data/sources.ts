@@ -18,9 +18,11 @@ export interface ReportSources {
     "configs" | "portHints" | "areSitesGuessed" | "readAgain" | "importAgain" | "tunnels" | "unreadLines"
   >;
   readonly teaming?: readonly Teaming[];
+  /** Commands whose unread lines the user has declared harmless. */
+  readonly accepted?: readonly string[];
 }
 
-export interface InputFile extends Pick<FileUse, "content"> {
+export interface InputFile extends Pick<FileUse, "content" | "version"> {
   readonly name: string;
   readonly kind:
     | "configuration"

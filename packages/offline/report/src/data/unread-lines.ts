@@ -1,6 +1,6 @@
-/** Finds the lines on the path of a VLAN that the importer has not understood. */
-import { bridgeName, carries, hasVlan, vlanReach } from "@trunkline/fabric";
-import type { FabricIndex, LinkView } from "@trunkline/fabric";
+/** Finds the lines on the path of a VLAN that the importer has not understood, and groups all such lines by command. */
+import { bridgeName, carries, devicesOnWay, hasVlan } from "@trunkline/fabric";
+import type { FabricIndex, NicState } from "@trunkline/fabric";
 import type { UnreadLine } from "@trunkline/importers";
 import { grouped } from "@trunkline/model";
 import { settingsAt } from "../settings/setting-finding.ts";
@@ -11,7 +11,16 @@ export interface PlacedLine extends UnreadLine {
   readonly place: SourcePlace;
 }
 
-export const unreadLinesOf = ({ switches }: ReportSources): readonly PlacedLine[] =>
+export interface UnreadCommand {
+  /** The first keywords of the lines. */
+  readonly command: string;
+  /** The user has declared the lines harmless, so they make no cell unknown. */
+  readonly isAccepted: boolean;
+  readonly devices: readonly string[];
+  readonly places: readonly SourcePlace[];
+}
+
+const placedLines = ({ switches }: ReportSources): readonly PlacedLine[] =>
   [...(switches?.unreadLines ?? [])].flatMap(([device, lines]) =>
     lines.map((one) => ({
       ...one,
@@ -20,18 +29,31 @@ export const unreadLinesOf = ({ switches }: ReportSources): readonly PlacedLine[
     })),
   );
 
-export const unreadText = ({ device, text, place }: PlacedLine): string =>
-  `${device} ${text} (${place.file}:${place.line})`;
+export const isAccepted = ({ accepted = [] }: ReportSources, { command }: Pick<UnreadLine, "command">): boolean =>
+  accepted.includes(command);
+
+/** Leaves out the accepted lines. */
+export const unreadLinesOf = (sources: ReportSources): readonly PlacedLine[] =>
+  placedLines(sources).filter((line) => !isAccepted(sources, line));
+
+/** The command with the most lines comes first. */
+export const unreadCommands = (sources: ReportSources): readonly UnreadCommand[] =>
+  [...grouped(placedLines(sources), ({ command }) => command)]
+    .map(([command, lines]) => ({
+      command,
+      isAccepted: isAccepted(sources, { command }),
+      devices: [...new Set(lines.map(({ device }) => device))],
+      places: [...new Map(lines.map(({ place }) => [`${place.file}:${place.line}`, place])).values()],
+    }))
+    .toSorted((left, right) => right.places.length - left.places.length);
+
+export const unreadText = ({ device, text, command, place }: PlacedLine): string =>
+  `${device} ${text} ("${command}", ${place.file}:${place.line})`;
 
 export const concerns = ({ vlans }: UnreadLine, vlan: number): boolean => vlans === undefined || hasVlan(vlans, vlan);
 
-/** @param uplinks one link of each group by which the NIC leaves the host. Default: all. */
-export type LineFinder = (
-  segment: string,
-  host: string,
-  goal: string,
-  uplinks?: readonly LinkView[],
-) => PlacedLine | undefined;
+/** @param state the state of a connected NIC of the segment. */
+export type LineFinder = (segment: string, state: NicState) => PlacedLine | undefined;
 
 /** A filter drops frames without making spanning tree choose another link, so a second path does not remove the doubt. */
 export function lineFinder(index: FabricIndex, sources: ReportSources): LineFinder {
@@ -43,22 +65,21 @@ export function lineFinder(index: FabricIndex, sources: ReportSources): LineFind
   });
   if (lines.length === 0) return () => undefined;
   const byBridge = grouped(lines, ({ device }) => bridgeName(index, device));
-  return (segment, host, goal, uplinks) => {
+  return (segment, state) => {
+    const { host, uplinks } = state;
     const vlan = index.vlanOf(segment, host) ?? 0;
     const exits = index
       .linksOf(host)
       .filter(
         ({ id, nearPort }) =>
-          uplinks?.some(
-            (one) => one.id === id || (nearPort?.lag !== undefined && one.nearPort?.lag === nearPort.lag),
+          uplinks?.open.some(
+            ({ link }) => link.id === id || (nearPort?.lag !== undefined && link.nearPort?.lag === nearPort.lag),
           ) !== false,
       );
-    const devices = exits.flatMap(({ far }) => {
-      const reach = vlanReach(index, vlan, far.device, goal);
-      return reach.kind === "reached" ? reach.path : [];
-    });
     const path = new Set(
-      devices.filter((device) => index.device(device)?.kind !== "host").map((device) => bridgeName(index, device)),
+      [...devicesOnWay(index, segment, state)]
+        .filter((device) => index.device(device)?.kind !== "host")
+        .map((device) => bridgeName(index, device)),
     );
     return [...path]
       .flatMap((bridge) => byBridge.get(bridge) ?? [])

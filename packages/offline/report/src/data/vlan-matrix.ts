@@ -114,11 +114,9 @@ export function withRedCells(
       ({ subjects }) => subjects,
     ),
   );
-  const reasons = new Set(red.map(({ why }) => why));
+  const cutting = new Set(red.map(({ setting }) => setting));
   return [
-    ...settings.map((setting): SettingFinding =>
-      reasons.has(setting.message) ? { ...setting, severity: "block" } : setting,
-    ),
+    ...settings.map((setting): SettingFinding => (cutting.has(setting) ? { ...setting, severity: "block" } : setting)),
     ...[
       ...grouped(
         red.filter(({ subject = "" }) => !reported.has(subject)),
@@ -146,10 +144,10 @@ export function clusterMatrices(
     for (const subject of problem.subjects) append(bySubject, subject, problem);
   const cellOf = (verdict: HostVerdict | undefined, segment: string): MatrixCell => {
     if (verdict === undefined || verdict.state === "ok") return verdict ?? plainCells.absent;
-    const { state, why, subject = "" } = verdict;
+    const { state, why, subject = "", setting } = verdict;
     const candidates = bySubject.get(subject) ?? [];
     const problem =
-      candidates.find(({ subjects, message }) => message === why || subjects.includes(segment)) ??
+      candidates.find(({ subjects, rule }) => rule === setting?.rule || subjects.includes(segment)) ??
       (state === "unknown" ? undefined : candidates[0]);
     // A gap at a cable whose ports are only inferred is no more certain here than in its problem.
     return { state: problem?.certainty === "unknown" ? "unknown" : state, why, problem: problem?.number };

@@ -14,7 +14,7 @@ import {
   presenceRows,
 } from "./equal-tables.ts";
 import type { Member, Row } from "./equal-tables.ts";
-import { linesOf, settingsAt } from "./setting-finding.ts";
+import { linesOf, namesGateway, settingsAt } from "./setting-finding.ts";
 import type { ProblemRule, SettingFinding } from "./setting-finding.ts";
 
 interface Group {
@@ -46,7 +46,7 @@ export function unequalFindings(index: FabricIndex, sources: ReportSources): rea
         rows === groupRows &&
         ["group", "address"].includes(setting.name) &&
         (other.rule === "duplicate" || other.rule === "addressing") &&
-        index.gatewaysIn(segment ?? "").some(({ name }) => other.message.includes(name)),
+        index.gatewaysIn(segment ?? "").some(({ name }) => namesGateway(other, name)),
     })),
   );
 }

@@ -29,6 +29,7 @@ const stated = (
 });
 
 const isVpc = ({ config }: Member): boolean => config.platform === "nx-os";
+const isVlt = ({ config }: Member): boolean => config.platform === "os10";
 const usesMst = ({ config }: Member): boolean => config.spanningTree?.mode === "mst";
 const setText = (values: readonly string[] = []): string | undefined =>
   [...new Set(values)].sort().join(" and ") || undefined;
@@ -47,6 +48,12 @@ export const pairRows: readonly Row[] = [
     effect: "the switches do not form a pair",
   },
   { name: "system MAC address", ...stated("systemMac", "default", isVpc), effect: noChannel },
+  { name: "VLT MAC address", ...stated("systemMac", "default", isVlt), effect: noChannel },
+  {
+    name: "setting peer-routing",
+    ...stated("peerGateway", "off", isVlt),
+    effect: "frames to the MAC address of one router can be lost at the other",
+  },
   {
     name: "spanning-tree mode",
     ...stated("treeMode"),

@@ -1,10 +1,10 @@
 /** Finds gateways that are in the wrong subnet or VLAN, or turned off. */
-import { isInSubnet, networkOf } from "@trunkline/fabric";
+import { bareAddress, isInSubnet, networkOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
 import { grouped, listText } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
-import { linesOf, warning } from "./setting-finding.ts";
+import { linesOf, namesGateway, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
 
 const base = { ...warning, rule: "gateway-settings" } as const;
@@ -13,17 +13,18 @@ export function gatewayFindings(index: FabricIndex, sources: ReportSources): rea
   const configs = [...(sources.switches?.configs.values() ?? [])];
   return [
     ...splitSubnets(index, configs),
+    ...takenAddresses(configs),
     ...configs.flatMap((config) =>
       [...config.interfaces.values()].flatMap((port) =>
         port.isShutDown === true
           ? shutGateway(index, config, port)
-          : [...strayAddresses(config, port), ...overlaps(index, config, port)],
+          : [...strayAddresses(index, config, port), ...overlaps(index, config, port)],
       ),
     ),
   ];
 }
 
-/** Finds a subnet that two switches with a trunk between them have in different VLANs. */
+/** Finds a subnet that one switch, or two switches with a trunk between them, have in different VLANs. */
 function splitSubnets(index: FabricIndex, configs: readonly SwitchConfig[]): readonly SettingFinding[] {
   const svis = configs.flatMap((config) =>
     [...config.interfaces.values()].flatMap((svi) => {
@@ -34,27 +35,63 @@ function splitSubnets(index: FabricIndex, configs: readonly SwitchConfig[]): rea
   );
   const haveTrunk = (one: SwitchConfig, other: SwitchConfig): boolean =>
     index.linksOf(one.name).some(({ far, nearPort }) => far.device === other.name && nearPort?.vlans.kind === "trunk");
-  return [...grouped(svis, ({ svi, subnet }) => `${svi.vrf} ${subnet}`).values()].flatMap((own) => {
-    const [usual = [], ...others] = [...grouped(own, ({ svi }) => svi.vlan).values()].sort(
-      (a, b) => b.length - a.length,
-    );
-    return others.flat().flatMap((odd): readonly SettingFinding[] => {
-      const neighbour = usual.find(({ config }) => haveTrunk(odd.config, config));
-      if (neighbour === undefined) return [];
-      return [
-        {
-          ...base,
-          subjects: [odd.config.name],
-          message: `${odd.config.name} has ${odd.subnet} in VLAN ${odd.svi.vlan}, but its neighbour ${neighbour.config.name} has it in VLAN ${neighbour.svi.vlan}`,
-          advice: "correct the VLAN or the address, unless a bridging firewall joins the two VLANs",
-          places: [odd, neighbour].flatMap(({ config, svi }) => linesOf(config, svi.line)),
-        },
-      ];
-    });
-  });
+  return [...grouped(svis, ({ svi, subnet }) => `${svi.vrf} ${subnet}`).values()].flatMap(
+    (own): readonly SettingFinding[] => {
+      const twice = [...grouped(own, ({ config }) => config).values()].filter(({ length }) => length > 1).flat();
+      if (twice.length > 0)
+        return [
+          {
+            ...base,
+            subjects: [...new Set(twice.map(({ config }) => config.name))],
+            message: `${own[0]?.subnet} is the subnet of VLAN ${listText([...new Set(twice.map(({ svi }) => `${svi.vlan}`))])} on ${listText([...new Set(twice.map(({ config }) => config.name))])}`,
+            advice: "correct one of the subnets, or put the VLANs in different VRFs",
+            places: twice.flatMap(({ config, svi }) => linesOf(config, svi.line)),
+          },
+        ];
+      const [usual = [], ...others] = [...grouped(own, ({ svi }) => svi.vlan).values()].sort(
+        (a, b) => b.length - a.length,
+      );
+      return others.flat().flatMap((odd): readonly SettingFinding[] => {
+        const neighbour = usual.find(({ config }) => haveTrunk(odd.config, config));
+        if (neighbour === undefined) return [];
+        return [
+          {
+            ...base,
+            subjects: [odd.config.name],
+            message: `${odd.config.name} has ${odd.subnet} in VLAN ${odd.svi.vlan}, but its neighbour ${neighbour.config.name} has it in VLAN ${neighbour.svi.vlan}`,
+            advice: "correct the VLAN or the address, unless a bridging firewall joins the two VLANs",
+            places: [odd, neighbour].flatMap(({ config, svi }) => linesOf(config, svi.line)),
+          },
+        ];
+      });
+    },
+  );
+}
+
+/** Unlike VRRP, HSRP and GLBP need a virtual address that none of their routers has itself. */
+function takenAddresses(configs: readonly SwitchConfig[]): readonly SettingFinding[] {
+  const routers = configs.flatMap((config) =>
+    [...config.interfaces.values()]
+      .filter(({ isShutDown }) => isShutDown !== true)
+      .flatMap((port) =>
+        port.gateways
+          .filter(({ kind, address }) => (kind === "hsrp" || kind === "glbp") && address !== undefined)
+          .map((gateway) => ({ config, port, gateway, address: bareAddress(gateway.address ?? "") })),
+      ),
+  );
+  return routers
+    .filter(({ port, address }) => port.addresses.some((own) => bareAddress(own) === address))
+    .map(({ config, port, gateway, address }) => ({
+      ...base,
+      subjects: [config.name],
+      message: `${port.name} on ${config.name} has ${address} both as its own address and as that of its ${gateway.kind.toUpperCase()} group: the group does not start there`,
+      advice: "give the interface an address of its own",
+      places: linesOf(config, gateway.line),
+    }));
 }
 
 function strayAddresses(
+  index: FabricIndex,
   config: SwitchConfig,
   { name, addresses, gateways }: InterfaceConfig,
 ): readonly SettingFinding[] {
@@ -74,8 +111,11 @@ function strayAddresses(
       cause: `stray ${stray.map(({ address }) => address).join()}`,
       advice: "compare the addresses and subnets with those of the other router",
       places: linesOf(config, ...stray.map(({ line }) => line)),
-      explains: ({ rule, message }) =>
-        rule === "addressing" && stray.some(({ address }) => message.startsWith(`${address} of gateway`)),
+      explains: (finding) =>
+        finding.rule === "addressing" &&
+        index.fabric.gateways.some(
+          (gateway) => namesGateway(finding, gateway.name) && stray.some(({ address }) => address === gateway.address),
+        ),
     },
   ];
 }

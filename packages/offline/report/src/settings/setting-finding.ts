@@ -56,3 +56,7 @@ export function settingsAt({ switches }: ReportSources, { device, port }: Fabric
 
 export const linesOf = ({ file }: SwitchConfig, ...lines: readonly number[]): readonly SourcePlace[] =>
   lines.map((line) => ({ file, line }));
+
+/** Findings about addresses list a gateway among their users with this prefix. */
+export const namesGateway = ({ subjects }: SettingFinding, name: string): boolean =>
+  subjects.includes(`gateway ${name}`);

@@ -1,9 +1,10 @@
 /** Reports the leaves whose control plane keeps a VLAN from crossing VXLAN. */
-import { checkFabric, segmentReach, tunnelAdvice } from "@trunkline/fabric";
+import { bareAddress, checkFabric, isTunnelGap, segmentReach, sharedTunnelAddresses } from "@trunkline/fabric";
 import type { FabricIndex, SegmentReach } from "@trunkline/fabric";
-import type { LeafFault } from "@trunkline/importers";
+import type { LeafFault, SwitchConfig } from "@trunkline/importers";
+import { listText } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
-import { warning } from "./setting-finding.ts";
+import { linesOf, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
 
 const advices: Readonly<Record<LeafFault["kind"], string>> = {
@@ -18,8 +19,7 @@ const advices: Readonly<Record<LeafFault["kind"], string>> = {
   defect: "compare this leaf with one where the VLAN works",
 };
 
-const isTunnelEffect = ({ rule, advice }: SettingFinding): boolean =>
-  rule === "vlan-path" && advice?.includes(tunnelAdvice) === true;
+const isTunnelEffect = ({ gaps = [] }: SettingFinding): boolean => gaps.some(isTunnelGap);
 
 function mayBeBridged(reach: SegmentReach): boolean {
   if (reach.kind === "missing") return reach.repair.length > 0;
@@ -41,7 +41,7 @@ export function tunnelFindings(index: FabricIndex, { switches }: ReportSources):
       isMistake || model === undefined || !mayBeBridged(segmentReach(index, segment, leaf, model)),
   );
   const faults = new Map([...felt, ...unbridged].map((fault) => [`${fault.leaf} ${fault.message}`, fault]));
-  return [...faults.values()].map((tunnel): SettingFinding => {
+  const ofLeaves = [...faults.values()].map((tunnel): SettingFinding => {
     const { kind, device, leaf, segment, message, places, commands, isMistake } = tunnel;
     return {
       ...warning,
@@ -52,11 +52,33 @@ export function tunnelFindings(index: FabricIndex, { switches }: ReportSources):
       evidence: isMistake ? [] : ["the VLAN may be meant to be separate there"],
       advice: advices[kind],
       places,
-      cause: `${device} ${kind === "defect" ? message.replaceAll(/\d/g, "") : kind}`,
+      cause: `${device} ${kind} ${tunnel.cause ?? ""}`,
       explains: (finding) =>
         isTunnelEffect(finding) && finding.subjects.includes(leaf) && finding.subjects.includes(segment),
       typed: { device, lines: commands },
       tunnel,
     };
   });
+  return [...ofLeaves, ...copiedAddresses(index, switches.configs)];
+}
+
+/** Gives the duplicate address and the VLANs that it cuts one problem, with the lines of the configurations. */
+function copiedAddresses(index: FabricIndex, configs: ReadonlyMap<string, SwitchConfig>): readonly SettingFinding[] {
+  return sharedTunnelAddresses(index).map(({ address, devices }) => ({
+    ...warning,
+    rule: "vxlan",
+    subjects: devices,
+    message: `${listText(devices)} have the same tunnel address ${address}, but are not one pair: packets for one of them arrive at the other`,
+    advice: "give each leaf its own address",
+    places: devices.flatMap((device) => {
+      const config = configs.get(device);
+      const source = [...(config?.interfaces.values() ?? [])].find(({ addresses }) =>
+        addresses.some((own) => bareAddress(own) === address),
+      );
+      return config === undefined ? [] : linesOf(config, (source ?? config.tunnel ?? config).line);
+    }),
+    explains: ({ rule, subjects, gaps = [] }) =>
+      (rule === "duplicate" && subjects[0] === address) ||
+      gaps.some((gap) => gap.kind === "device" && isTunnelGap(gap) && devices.includes(gap.device)),
+  }));
 }

@@ -1,7 +1,7 @@
-/** Finds settings of a switch that stop a VLAN on all ports: suspension, a VLAN filter, and the MTU below OTV. */
-import { rangeText, vlansIn } from "@trunkline/fabric";
-import type { FabricIndex } from "@trunkline/fabric";
-import type { SwitchConfig } from "@trunkline/importers";
+/** Finds settings of a switch that stop a VLAN on all ports: suspension, a VLAN filter, DHCP snooping, and the MTU below OTV. */
+import { bitsOf, hasVlan, isTunnelGap, rangeText, vlansIn } from "@trunkline/fabric";
+import type { FabricIndex, VlanBits } from "@trunkline/fabric";
+import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
 import type { ReportSources } from "../data/sources.ts";
 import { linesOf, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
@@ -10,6 +10,7 @@ export function vlanFindings(index: FabricIndex, { switches }: ReportSources): r
   return [...(switches?.configs.values() ?? [])].flatMap((config) => [
     ...suspended(index, config),
     ...closedFilters(index, config),
+    ...untrustedSnooping(config),
     ...narrowOtv(index, config),
   ]);
 }
@@ -23,9 +24,9 @@ function suspended(index: FabricIndex, config: SwitchConfig): readonly SettingFi
     advice: "find out why, then turn the VLAN on",
     places: [{ file, line }],
     needsEffect: true,
-    explains: ({ rule, subjects, message }) => {
+    explains: ({ rule, subjects, gaps = [] }) => {
       const [segment, ...others] = subjects.flatMap((subject) => index.segment(subject) ?? []);
-      const isAbout = rule === "undefined-vlan" || message.includes("VLAN database");
+      const isAbout = rule === "undefined-vlan" || gaps.some((gap) => gap.kind === "device" && !isTunnelGap(gap));
       return isAbout && subjects.includes(config.name) && segment?.vlan === vlan && others.length === 0;
     },
     typed: config.usesVtp === true ? undefined : { device: config.name, lines: [`vlan ${vlan}`, ` ${remedy}`] },
@@ -51,6 +52,37 @@ function closedFilters(index: FabricIndex, config: SwitchConfig): readonly Setti
       },
     ];
   });
+}
+
+/** DHCP snooping drops the answers of servers at all ports that are not trusted. NX-OS trusts a vPC peer link itself. */
+function untrustedSnooping(config: SwitchConfig): readonly SettingFinding[] {
+  const { snooping, interfaces, name } = config;
+  if (snooping === undefined) return [];
+  const vlansOf = ({ vlans }: InterfaceConfig): VlanBits => {
+    if (vlans.kind === "access") return bitsOf([vlans.tag, vlans.voice ?? vlans.tag]);
+    return vlans.kind === "trunk" ? vlans.allowed : vlans.kind === "routed" ? 0n : snooping.vlans;
+  };
+  let [used, trusted] = [0n, 0n];
+  for (const port of interfaces.values()) {
+    const logical = interfaces.get(port.parent ?? "") ?? port;
+    if (port.isShutDown === true || logical.isPeerLink === true) continue;
+    used |= vlansOf(logical);
+    if (port.guards?.["dhcp-trust"] !== undefined) trusted |= vlansOf(logical);
+  }
+  const vlans = [...config.vlans.keys()].filter(
+    (vlan) => vlan !== 1 && hasVlan(snooping.vlans & used & ~trusted, vlan),
+  );
+  if (vlans.length === 0) return [];
+  return [
+    {
+      ...warning,
+      rule: "port-guard",
+      subjects: [name],
+      message: `DHCP snooping on ${name} trusts no port in VLAN ${rangeText(vlans)}: machines behind the switch get no address from a DHCP server`,
+      advice: "trust the ports that lead to the DHCP server or its relay",
+      places: linesOf(config, snooping.line),
+    },
+  ];
 }
 
 /** OTV adds this header, and NX-OS does not fragment its packets. */

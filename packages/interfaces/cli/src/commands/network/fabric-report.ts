@@ -12,6 +12,11 @@ export function addFabricReportCommand(fabric: Command): void {
     .option("--out <file>", "write the report as one HTML page")
     .option("--force", "overwrite a file that is not an earlier report")
     .option("--vmotion <port-group>", "the port group of vMotion; default: guessed from the names")
+    .option(
+      "--accept <command>",
+      "count the unread lines of this command as harmless; may be repeated",
+      (command: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), command],
+    )
     .addOption(
       new Option("--fail-on <block|warn|never>", "least serious finding that gives exit code 1")
         .choices(["block", "warn", "never"])

@@ -81,12 +81,19 @@ export function cumulusTunnel(
               ? device !== undefined
               : isIpv4(local.value) && addresses.size > 0 && !addresses.has(local.value),
             {
+              cause: "source",
               text: `has none of its own addresses as the source of VNI ${vni}`,
               line: (local ?? device ?? source).line,
             },
           ),
-          ...when(evpn !== undefined && !hasNeighbour, { text: "lacks a BGP neighbour for EVPN", line, file }),
+          ...when(evpn !== undefined && !hasNeighbour, {
+            cause: "sessions",
+            text: "lacks a BGP neighbour for EVPN",
+            line,
+            file,
+          }),
           ...when(evpn === undefined && hasNeighbour && destinations.length === 0, {
+            cause: "evpn",
             text: "does not advertise its VNIs with EVPN",
             line,
             file,
@@ -94,8 +101,8 @@ export function cumulusTunnel(
           }),
         ],
         doubt: isUnread
-          ? { text: "has VXLAN, but its frr.conf with EVPN is not in the input", line: source.line }
-          : filter && { ...unreadIn("about EVPN", filter.line), file: filter.file },
+          ? { text: "has VXLAN, but its frr.conf with EVPN is not in the input", command: "frr", line: source.line }
+          : filter && { ...unreadIn("about EVPN", filter.line, "evpn"), file: filter.file },
         targets: evpn && {
           line,
           file,

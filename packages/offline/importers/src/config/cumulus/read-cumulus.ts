@@ -60,7 +60,7 @@ function noteUnread({ interfaces, unreadLines }: SwitchConfig, name: string, sta
   for (const { key, value, line } of stanza.attributes) {
     const isDownTunnel = role === "internal" && key === "link-down" && value !== "no";
     if (isDownTunnel || !(knownAttributes.test(key) || /^ip link set .*promisc on/.test(value)))
-      unreadLines.push({ ...unreadIn(`in ${name}`, line), ...scope });
+      unreadLines.push({ ...unreadIn(`in ${name}`, line, key === "unread" ? value : key), ...scope });
   }
 }
 

@@ -64,12 +64,31 @@ export function stanzasOf(
         const removed = / bridge (?:vids|domain \S+ vlan) ([\d,-]+)$/.exec(rest)?.[1];
         for (const name of expanded(names ?? ""))
           add(name, number, removed === undefined ? "bridge-unread" : "bridge-vids-removed", removed);
+        if (names === undefined) noteRemoval(rest, number, add);
       } else if (tool !== undefined) {
         (tool === "net" ? readNclu : readNvue)(rest, number, add);
         apply(evpnRules, [system], rest, number, add);
       }
     }
+  if (syntax === "net-add") addDerivedVlans(stanzas, add);
   return stanzas;
+}
+
+/** NCLU adds each VLAN with an interface to the bridge. Only the commands that a switch prints list these VLANs. */
+function addDerivedVlans(stanzas: ReadonlyMap<string, Stanza>, add: Add): void {
+  if ([...stanzas.values()].some((stanza) => last(stanza, "bridge-vlan-aware") && last(stanza, "bridge-vids"))) return;
+  for (const [name, { line }] of stanzas) {
+    const vlan = /^vlan(\d+)$/.exec(name)?.[1];
+    if (vlan === undefined) continue;
+    add("bridge", line, "bridge-vlan-aware", "yes");
+    add("bridge", line, "bridge-vids", vlan);
+  }
+}
+
+/** Removals are not translated. One that concerns a port or a bridge must not get lost. */
+function noteRemoval(text: string, line: number, add: Add): void {
+  const list = /^(?:interface|bond|bridge(?: domain)?) (\S+)(?! (?:alias|description))(?: |$)/.exec(text)?.[1];
+  for (const name of expanded(list ?? "")) add(name, line, "unread", "unset");
 }
 
 /** Expands `swp1-3,7,bond1`, `swp1s0-3` and `glob swp1-4`. A number without a name continues the previous name. */
@@ -181,7 +200,7 @@ const ncluRules: Rules = [
   [/^vrf (.*)/, "vrf"],
   [/^vrrp (.*)/, "vrrp"],
   [
-    /^(?!$|(?:stp|bond|clag|link|evpn|ip|ipv6|ospf6?|pim|igmp|ptp|lldp|breakout|storm-control|hwaddress|vlan-aware|vlan-id|vlan-raw-device|mcsnoop|ageing|bridge (?:learning|arp-nd-suppress))\b)/,
+    /^(?!$|(?:stp|bond|clag|link|evpn|ip|ipv6|ospf6?|pim|igmp|ptp|lldp|breakout|storm-control|hwaddress|vlan-aware|vlan-id|vlan-raw-device|mcsnoop|ageing|bridge (?:learning|arp-nd-suppress))\b)(.*)/,
     "unread",
   ],
 ];
@@ -236,7 +255,7 @@ const nvueRules: Rules = [
   [/^description (.*)/, "alias"],
   [/^vlan (\d+)$/, "vlan-id"],
   [
-    /^(?!$|(?:type|bond|link|evpn|ip|ipv[46]|router|ptp|lldp|qos|storm-control|telemetry|sflow|base-interface)\b|bridge domain \S+(?:$| stp| learning))/,
+    /^(?!$|(?:type|bond|link|evpn|ip|ipv[46]|router|ptp|lldp|qos|storm-control|telemetry|sflow|base-interface)\b|bridge domain \S+(?:$| stp| learning))(.*)/,
     "unread",
   ],
 ];
@@ -245,7 +264,7 @@ const nvueBridgeRules: Rules = [
   [/^vlan (\S+)/, "bridge-vids"],
   [/^untagged (.*)/, "bridge-pvid"],
   [/^stp priority (.*)/, "mstpctl-treeprio"],
-  [/^vlan-vni-offset (?!0$)/, "unread"],
+  [/^(vlan-vni-offset) (?!0$)/, "unread"],
   [/^encap (.*)/, "bridge-vlan-protocol"],
 ];
 

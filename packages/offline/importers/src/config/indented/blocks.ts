@@ -54,6 +54,7 @@ export const childrenOf = (blocks: readonly Block[], head: RegExp): readonly Lin
 const abbreviations: readonly (readonly [RegExp, string])[] = [
   [/^int(?:er?|erf)? (?=[a-z].*\d)/i, "interface "],
   [/^interface (?:r|ra|ran) /, "interface range "],
+  [/^interface vx(?:la?)? ?(?=\d)/i, "interface Vxlan"],
   [/^sw(?:i|it|itch)? (?=mo|acc|tr)/, "switchport "],
   [/^no sw$/, "no switchport"],
   [/^no shu?$/, "no shutdown"],
@@ -111,7 +112,7 @@ const settings: readonly (readonly [RegExp, RegExp])[] = [
     /^interface /,
     /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access(?!-map))|vpc (?:\d|peer-link)|mlag \d|vlt-port-channel|virtual-address|flowcontrol|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port(?!.* default$)|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
   ],
-  [/^vlt-domain /, /^(?:backup destination|discovery-interface|peer-routing|primary-priority|vlt-mac)/],
+  [/^vlt-domain /, /^(?:backup destination|discovery-interface|peer-routing|primary-priority|vlt-mac|delay-restore)/],
   [/^vlan \d/, /^[\d,-]+$|^(?:name|vn-segment|trunk group|state) /],
   [
     /^(?:vpc domain|mlag conf|vsx$)/,

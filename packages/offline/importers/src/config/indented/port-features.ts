@@ -10,6 +10,7 @@ const guards: readonly (readonly [PortGuard, RegExp])[] = [
   ["bpdu-filter", /^spanning-tree (?:bpdufilter enable|bpdu-filter)$/],
   ["bridge-assurance", /^spanning-tree (?:port type|portfast) network$/],
   ["arp-trust", /^ip arp inspection trust$/],
+  ["dhcp-trust", /^ip dhcp snooping trust$/],
 ];
 
 export function readFeature(port: InterfaceConfig, { text, number }: Line): void {
@@ -22,6 +23,8 @@ export function readFeature(port: InterfaceConfig, { text, number }: Line): void
     port.treeRole = text.endsWith(" trunk") ? "edge-trunk" : (type[1] ?? "edge") === "edge" ? "edge" : "other";
   const policy = servicePolicyIn(text);
   if (policy !== undefined) port.policies = [...(port.policies ?? []), policy];
+  if (/^(?:ip (?:address )?unnumbered|ipv6 (?:enable|address|link-local)|ip forward$)/.test(text))
+    port.isUnnumbered = true;
   if (text === "switchport mode dynamic desirable") port.isDesirable = true;
   const [, keyword, value, mode = "on"] =
     /^(channel-group|fex associate|bandwidth|switchport port-security maximum) (\d+)(?: force)?(?: mode (\w+).*| chassis-serial .*)?$/.exec(

@@ -6,7 +6,7 @@ import { descriptionOf, emptyConfig, isIpv4, prefixedAddress, vlanOf, wholeNumbe
 import type { InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
 import type { Line } from "../text/saved-lines.ts";
-import { blocksOf, valueIn } from "./blocks.ts";
+import { blocksOf, lineIn, valueIn } from "./blocks.ts";
 import type { Block } from "./blocks.ts";
 import { interfaceNames } from "./interface-names.ts";
 import { readInterfaces } from "./read-interfaces.ts";
@@ -24,20 +24,22 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   const blocks =
     platform === "os10"
       ? fromOs10(
+          file,
           written,
           lines.some(({ text }) => text.startsWith("! Version 10")),
         )
       : written;
   if (platform !== "aos-cx") config.qos = qosOf(blocks);
+  for (const block of blocks) readFilters(config, block);
   readInterfaces(config, platform, blocks, readVlans(config, blocks));
   const find = (text: string | undefined): InterfaceConfig | undefined =>
     config.interfaces.get(interfaceNames(platform, text ?? "")[0] ?? "");
   for (const block of blocks) {
     readGlobal(config, block);
     readPair(config, block, find);
-    readFilters(config, block);
   }
   config.bgp = platform === "os10" ? undefined : bgpOf(platform, blocks);
+  if (platform === "ios" || platform === "nx-os") config.snooping = snoopingIn(blocks);
   readSwitchStated(config, blocks);
   noteUnreadBlocks(config, blocks);
   const has = (pattern: RegExp): boolean => blocks.some(({ text }) => pattern.test(text));
@@ -64,6 +66,9 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   }
   if (platform === "eos" || (platform === "ios" && isSwitch))
     config.isRouting = has(/^ip routing/) || has(/^switch virtual domain/) || config.routingProtocols.size > 0;
+  // Some Catalysts route by default, and then show no line for it. Only a router can be part of a gateway.
+  if (platform === "ios" && !has(/^no ip routing$/))
+    config.isRouting ||= [...config.interfaces.values()].some(({ gateways }) => gateways.length > 0);
   readTunnel(config, platform, blocks);
   vlanOf(config, 1, config.line);
   const used = [...config.interfaces.values()].flatMap(({ role, vlan }) => (role === "svi" ? (vlan ?? []) : []));
@@ -158,6 +163,21 @@ function readGlobal(config: SwitchConfig, { text, number, children }: Block): vo
   }
 }
 
+function snoopingIn(blocks: readonly Block[]): SwitchConfig["snooping"] {
+  const state = lineIn(blocks, /^(?:no )?ip dhcp snooping$/);
+  if (state?.text !== "ip dhcp snooping" || lineIn(blocks, /^ip dhcp pool /) !== undefined) return undefined;
+  let vlans = 0n;
+  let relayed = 0n;
+  for (const { text, children } of blocks) {
+    const [, no, list = ""] = /^(no )?ip dhcp snooping vlan (.*)$/.exec(text) ?? [];
+    const bits = parseVlans(list) ?? 0n;
+    vlans = no === undefined ? vlans | bits : vlans & ~bits;
+    if (lineIn(children, /^ip (?:helper-address|dhcp relay address) /) !== undefined)
+      relayed |= parseVlans(/^interface vlan ?(\d+)$/i.exec(text)?.[1] ?? "") ?? 0n;
+  }
+  return { vlans: vlans & ~relayed, line: state.number };
+}
+
 function readRoute(config: SwitchConfig, text: string, outerVrf: string | undefined): void {
   const vrf = /(?:^| )vrf (\S+)/.exec(text)?.[1] ?? outerVrf;
   const [first = "", ...rest] = text.replace(/^vrf \S+ /, "").split(" ");
@@ -196,7 +216,7 @@ function readFilters({ filters }: SwitchConfig, { text, children, number: line }
   if (text.startsWith("otv-isis ") && children.some((child) => child.text.startsWith("redistribute filter ")))
     filters.hasOtvRouteMap = true;
   const ruleOf = (rule: string): readonly (readonly string[])[] => {
-    const words = rule.replace(/^\d+ /, "").split(" ");
+    const words = rule.replace(/^(?:seq )?\d+ /, "").split(" ");
     return words[0] === "permit" || words[0] === "deny" ? [words] : [];
   };
   const [, kind, name] =

@@ -6,6 +6,7 @@ import { descriptionOf, interfaceOf, markUnread, prefixedAddress, speedOf, whole
 import type { ConfiguredVlans, InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
 import type { Line } from "../text/saved-lines.ts";
+import { childrenOf, valueIn } from "./blocks.ts";
 import type { Block } from "./blocks.ts";
 import { readGateways } from "./gateway-lines.ts";
 import { interfaceNames, lagName, roleOf, speedByName } from "./interface-names.ts";
@@ -173,6 +174,7 @@ interface Defaults {
   readonly isShutDown: (port: InterfaceConfig) => boolean;
   readonly isNativeTagged: boolean;
   readonly switchedMtu: number | undefined;
+  readonly routedMtu: number | undefined;
 }
 
 /** A running configuration shows only what differs from the defaults, so its lines reveal defaults that depend on the model. */
@@ -184,7 +186,7 @@ function defaultsOf(
   const has = (pattern: RegExp): boolean => blocks.some(({ text }) => pattern.test(text));
   const ports = [...switchports].filter(([{ role }]) => role === "port");
   const isEnabledByHand = ports.some(([{ isShutDown }]) => isShutDown === false);
-  const common = { platform, isNativeTagged: has(/^vlan dot1q tag native/i), isShutDown: () => false };
+  const common = { platform, isNativeTagged: has(/^vlan dot1q tag native/i), isShutDown: () => false, routedMtu: 1500 };
   switch (platform) {
     case "ios": {
       const isSwitch =
@@ -192,7 +194,11 @@ function defaultsOf(
         ports.some(([, { line, isSwitched }]) => line !== undefined || isSwitched === true);
       // Many Catalysts keep the system MTU outside the configuration.
       const mtus = blocks.flatMap(({ text }) => wholeNumber(/^system mtu (?:jumbo )?(\d+)$/.exec(text)?.[1]) ?? []);
-      return { ...common, isRouted: !isSwitch, switchedMtu: mtus.length === 0 ? undefined : Math.max(...mtus) };
+      const switchedMtu = mtus.length === 0 ? undefined : Math.max(...mtus);
+      // A Catalyst applies the system MTU to routed ports too.
+      const routedMtu =
+        isSwitch || has(/^interface nve/i) ? wholeNumber(valueIn(blocks, /^system mtu (?:routing )?(\d+)$/)) : 1500;
+      return { ...common, isRouted: !isSwitch, switchedMtu, routedMtu };
     }
     case "nx-os": {
       const isRouted =
@@ -210,10 +216,15 @@ function defaultsOf(
     }
     case "eos":
       // `mtu` applies only to routed traffic. Switched ports accept the largest frames of the hardware.
-      return { ...common, isRouted: has(/^switchport default mode routed$/), switchedMtu: 9214 };
+      return {
+        ...common,
+        isRouted: has(/^switchport default mode routed$/),
+        switchedMtu: 9214,
+        routedMtu: wholeNumber(valueIn(childrenOf(blocks, /^interface defaults$/), /^mtu (\d+)$/)) ?? 1500,
+      };
     case "os10":
       // The default MTU depends on the release.
-      return { ...common, isRouted: false, switchedMtu: undefined };
+      return { ...common, isRouted: false, switchedMtu: undefined, routedMtu: undefined };
     case "aos-cx":
       return {
         ...common,
@@ -250,7 +261,7 @@ function finish(
       port.dormantTrunk = vlansOf({ ...switchport, mode: "trunk" }, defaults, trunkGroups);
     port.isNegotiated = platform === "ios" && port.vlans.kind === "access" && switchport.mode !== "access";
     if (switchport.unread !== undefined) markUnread(port, switchport.unread.subject, switchport.unread.line);
-    if (port.vlans.kind === "routed") port.mtu ??= platform === "os10" ? undefined : 1500;
+    if (port.vlans.kind === "routed") port.mtu ??= defaults.routedMtu;
     else if (port.role !== "otv")
       port.mtu = platform === "eos" ? defaults.switchedMtu : (port.mtu ?? defaults.switchedMtu);
     port.speedBps ??= speedByName(port.name);

@@ -13,6 +13,11 @@ const tunnelHead = /^interface (?:vxlan|nve) ?\d+$/i;
 
 export function readTunnel(config: SwitchConfig, platform: IndentedPlatform, blocks: readonly Block[]): void {
   const head = blocks.find(({ text }) => tunnelHead.test(text));
+  const nve = platform === "os10" ? lineIn(blocks, /^nve$/) : undefined;
+  if (nve !== undefined) {
+    config.vtep = {};
+    config.unreadLines.push({ text: "has VXLAN, which is not read from OS10", command: "nve", line: nve.number });
+  }
   if (head === undefined || platform === "os10") return;
   // Typed commands may enter the interface again, to add to it.
   const children = childrenOf(blocks, tunnelHead);
@@ -41,20 +46,36 @@ export function readTunnel(config: SwitchConfig, platform: IndentedPlatform, blo
   const state = lineIn(children, /^(?:no )?shut(?:down)?$/);
   const defects = [
     ...when(state?.text.startsWith("shut") === true, {
+      cause: "interface",
+      stopsAll: true,
       text: "has shut down its VXLAN interface",
       line: state?.number ?? 0,
       repair: () => [head.text, " no shutdown"],
     }),
-    ...when(source?.isShutDown === true, { text: "has shut down the source of its tunnels", line: source?.line ?? 0 }),
+    ...when(source?.isShutDown === true, {
+      cause: "source",
+      stopsAll: true,
+      text: "has shut down the source of its tunnels",
+      line: source?.line ?? 0,
+    }),
   ];
   const unread = children.find(({ text }) => !commonLines.test(text) && !own.knownLines.test(text));
   const stray = lineIn(blocks, /^(?:route-target|member vni|vni \d+|neighbor)\b/);
   const [doubt] = [
-    ...when(unread !== undefined, unreadIn("in its VXLAN interface", unread?.number ?? 0)),
-    ...when(stray !== undefined, { text: "has settings of EVPN without their indentation", line: stray?.number ?? 0 }),
-    ...when(!isIpv4(address), { text: "has no IPv4 address as the source of its tunnels", line: head.number }),
+    ...when(unread !== undefined, unreadIn("in its VXLAN interface", unread?.number ?? 0, unread?.text ?? "")),
+    ...when(stray !== undefined, {
+      text: "has settings of EVPN without their indentation",
+      command: "evpn",
+      line: stray?.number ?? 0,
+    }),
+    ...when(!isIpv4(address), {
+      text: "has no IPv4 address as the source of its tunnels",
+      command: "source-interface",
+      line: head.number,
+    }),
     ...when(state === undefined && (platform === "nx-os" || platform === "aos-cx"), {
       text: 'has no "no shutdown" in its VXLAN interface',
+      command: "no shutdown",
       line: head.number,
     }),
   ];

@@ -25,7 +25,7 @@ const switchRules: Rules = [
   ["treeGuard", /^spanning-tree (loop)guard default$/],
   ["domain", /^(?:vpc domain|domain-id) (\S+)/],
   ["systemMac", /^system-mac (\S+)/, mac],
-  ["peerGateway", /^(peer-gateway)/, () => "on"],
+  ["peerGateway", /^(peer-gateway|peer-routing$)/, () => "on"],
   ["mac", /^(?:ip virtual-router mac-address|fabric forwarding anycast-gateway-mac) (\S+)$/, mac],
 ];
 

@@ -4,7 +4,7 @@ import { isIpv4, unreadIn, wholeNumber } from "../switch-config.ts";
 import type { SwitchConfig } from "../switch-config.ts";
 import type { Line } from "../text/saved-lines.ts";
 import { numbersIn, routeTarget, standardTarget, targetLines, when } from "../tunnel-config.ts";
-import type { Defect, Remark, RouteTargets, TunnelConfig, VniControl } from "../tunnel-config.ts";
+import type { Defect, Doubt, RouteTargets, TunnelConfig, VniControl } from "../tunnel-config.ts";
 import { childrenOf, innerBlocks, lineIn, valueIn } from "./blocks.ts";
 import type { Block } from "./blocks.ts";
 
@@ -59,6 +59,7 @@ const eos: Reader = ({ bgp }, tunnel, blocks) => {
       return {
         map: [tunnel.text, ` vxlan vlan ${vlan} vni ${vni}`],
         defects: when(lacks(/^rd (?!evpn domain remote)/) && !hasAutomaticRd, {
+          cause: "distinguisher",
           text: `has no route distinguisher for VLAN ${vlan}`,
           line,
           repair: () => [...enter, ...rd],
@@ -67,10 +68,12 @@ const eos: Reader = ({ bgp }, tunnel, blocks) => {
           unreadTarget(lines, /^(?:vlan|rd |(?:no )?redistribute |designated-forwarder|maximum-routes)/),
           ...when(lacks(/^redistribute learned/) || (!lacks(/^no redistribute learned$/) && head !== undefined), {
             text: "does not advertise the MAC addresses that it learns in an EVPN instance",
+            command: "redistribute",
             line,
           }),
           ...when(lacks(/^rd evpn domain /) && !lacks(/^route-target .* domain /), {
             text: "has an EVPN instance without a route distinguisher for other domains",
+            command: "rd",
             line,
           }),
         ].find(Boolean),
@@ -165,6 +168,7 @@ const nxOs: Reader = ({ bgp }, tunnel, blocks) => {
             memberDefect(vni, tunnel, member, join),
           ),
           ...when(usesEvpn && feature !== undefined, {
+            cause: "evpn",
             text: "has not turned on EVPN",
             line: feature?.number ?? 0,
             repair: () => ["nv overlay evpn"],
@@ -174,6 +178,7 @@ const nxOs: Reader = ({ bgp }, tunnel, blocks) => {
           unreadTarget(instance, /^(?:vni|rd) |^route-target \w+ auto$/) ??
           when(isBorder && lineIn(member, /^multisite (?:ingress|mcast)/) === undefined, {
             text: "has a VNI without replication to other sites",
+            command: "multisite",
             line,
           })[0],
         targets: usesEvpn
@@ -226,6 +231,7 @@ const ios: Reader = ({ bgp }, tunnel, blocks) => {
         doubt: !isComplete
           ? {
               text: "has an EVPN instance whose encapsulation or replication type may not fit its VNI",
+              command: "replication-type",
               line: head.number,
             }
           : profile === undefined
@@ -233,7 +239,7 @@ const ios: Reader = ({ bgp }, tunnel, blocks) => {
                 instance,
                 /^(?:l2vpn|rd |encapsulation vxlan|replication-type|(?:no )?auto-route-target|default-gateway|ip local-learning|multicast advertise|re-originate|flooding-suppression)/,
               )
-            : unreadIn("about EVPN", profile.number),
+            : unreadIn("about EVPN", profile.number, profile.text),
         targets: usesEvpn && head !== undefined ? targetsIn(instance, automatic, "always") : undefined,
         ...floodingIn(member, /ingress-replication (\d\S+)/),
         addTargets: head && ((imports, exports) => [head.text, ...targetLines(" ", imports, exports)]),
@@ -259,6 +265,7 @@ const aosCx: Reader = ({ bgp }, tunnel, blocks) => {
       return {
         map: vnis.has(vlan) ? undefined : [tunnel.text, ` vni ${vni}`, `  vlan ${vlan}`],
         defects: when(instance.length > 0 && lineIn(instance, /^rd /) === undefined, {
+          cause: "distinguisher",
           text: `has no route distinguisher for VLAN ${vlan}`,
           line: instance[0]?.number ?? 0,
           repair: () => [...enter, "  rd auto"],
@@ -266,7 +273,7 @@ const aosCx: Reader = ({ bgp }, tunnel, blocks) => {
         doubt:
           bundle === undefined
             ? unreadTarget(instance, /^(?:vlan |rd |redistribute |route-target \w+ auto$|(?:arp|nd)-suppression)/)
-            : unreadIn("about EVPN", bundle.number),
+            : unreadIn("about EVPN", bundle.number, bundle.text),
         targets: instance.length === 0 ? undefined : targetsIn(instance, standardTarget(bgp?.asn, vni)),
         ...floodingIn(members.get(vni) ?? [], /^vtep-peer (\S+)/),
         addTargets: (imports, exports) => [
@@ -307,6 +314,7 @@ const vnisIn = (vlans: ReadonlyMap<number, readonly Line[]>, pattern: RegExp): V
   );
 
 const memberDefect = (vni: number, tunnel: Line, [member]: readonly Line[], repair: Defect["repair"]): Defect => ({
+  cause: member === undefined ? "member" : "replication",
   text:
     member === undefined
       ? `does not have VNI ${vni} as a member of its NVE interface`
@@ -332,12 +340,12 @@ function targetsIn(lines: readonly Line[], automatic?: string, use?: "always" | 
   return { imports, exports, line, isAutomatic: automatic !== undefined && exports[0] === automatic };
 }
 
-function unreadTarget(instance: readonly Line[], known: RegExp): Remark | undefined {
+function unreadTarget(instance: readonly Line[], known: RegExp): Doubt | undefined {
   const line = instance.find(
     ({ text }) =>
       !known.test(text) && !/^(?:exit|end)$/.test(text) && routeTarget(targetLine.exec(text)?.[2] ?? "") === undefined,
   );
-  return line && unreadIn("in an EVPN instance", line.number);
+  return line && unreadIn("in an EVPN instance", line.number, line.text);
 }
 
 function floodingIn(lines: readonly Line[], peer: RegExp): Pick<VniControl, "floodList" | "multicast"> {

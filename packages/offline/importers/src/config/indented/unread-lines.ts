@@ -15,10 +15,10 @@ const beginsWith = (...groups: readonly string[]): RegExp =>
 const ofInterfaces = beginsWith(
   "cdp|lldp|udld|logging|log|snmp|load-interval|sflow|flow|ptp|ntp|rmon|beacon|bfd|counters?|statistics|macro description|comment|keepalive|mop|datalink|et-analytics|queue-monitor|hardware counter",
   "speed|duplex|negotiat\\w+|mdix|fec|error-co\\w+|flow-?control|media-type|medium|transceiver|link|link-debounce|carrier-delay|dampening|power|poe|energywise|eee|phy|bandwidth|delay|mtu",
-  "service-policy|service-profile|mls qos|qos|auto qos|trust|priority-flow-control|priority-queue|[sw]rr-queue|queue-set|hold-queue|(?:uc-|mc-)?tx-queue|priority|random-detect|shape|dcbx|storm-control|rate-limit|apply qos",
+  "service-policy|service-profile|mls qos|qos|auto qos|trust|priority-flow-control|priority-queue|[sw]rr-queue|queue-set|hold-queue|(?:uc-|mc-)?tx-queue|priority|random-detect|shape|dcbx|ets|storm-control|rate-limit|apply qos",
   "lacp|port-channel|channel-protocol|hash|vpc orphan-port|fex associate|evpn|route-target import|designated-forwarder|df-election|ethernet-segment|system-mac|identifier|redundancy all-active|state enabled|max-ports",
   "spanning-tree|loop-protect|vtp|mvrp|switchport (?:nonegotiate|port-security|host|autostate|priority|block multicast|trunk (?:encapsulation|pruning)|dot1q ethertype|tap|tool|phone|voice|device-tracking)|device-tracking",
-  "ip(?! verify source| source-lockdown| (?:port )?access-group| admission)|ipv6|arp|pim|isis|ospfv3|mpls|autostate|management|mac-address|active-gateway|vsx|fabric forwarding|track|l3-\\w+",
+  "ip(?! verify source| source-lockdown| (?:port )?access-group| admission)|ipv6|arp|pim|isis|ospfv3|mpls|autostate|management|mac-address|mac address virtual-router|active-gateway|vsx|fabric forwarding|track|l3-\\w+",
 );
 const ofVlans = beginsWith(
   "name|vn-segment|trunk group|state|shutdown|mode ce|voice|ip (?:igmp|flow)|ipv6|dhcpv[46]-snooping|client track|member (?:evpn-instance|vni)|service-policy|device-tracking|datalink|[\\d,-]+",
@@ -32,7 +32,7 @@ const namingVlans = beginsWith(
 
 /** @param lines the lines of the interface that chose neither its VLANs nor its addresses. */
 export function noteUnreadPort(
-  { unreadLines, interfaces }: SwitchConfig,
+  { unreadLines, interfaces, filters }: SwitchConfig,
   port: InterfaceConfig,
   lines: readonly Line[],
 ): void {
@@ -45,20 +45,31 @@ export function noteUnreadPort(
     return;
   // Access lists of an SVI are firewall rules: they do not touch bridged frames.
   for (const { text, number } of lines)
-    if (!isSvi || !/access-(?:group|list)/.test(text))
-      unreadLines.push({ ...unreadIn(`in ${name}`, number), ...(isSvi ? { vlans: vlanRange(vlan) } : { port: name }) });
+    if (isSvi ? !/access-(?:group|list)/.test(text) : !appliesOpenList(filters, text))
+      unreadLines.push({
+        ...unreadIn(`in ${name}`, number, text),
+        ...(isSvi ? { vlans: vlanRange(vlan) } : { port: name }),
+      });
 }
 
 /** A feature that is turned off drops no frames. */
 export const isHarmlessAtPort = (text: string): boolean =>
   ofInterfaces.test(text) || /^no (?!channel-group|lag|vpc|mlag)/.test(text);
 
-export function noteUnreadBlocks({ unreadLines, interfaces, filters }: SwitchConfig, blocks: readonly Block[]): void {
+export function noteUnreadBlocks(
+  { unreadLines, interfaces, filters, platform }: SwitchConfig,
+  blocks: readonly Block[],
+): void {
   const names = blocks.filter(({ text }) => /^hostname \S+$/.test(text));
   const second = names.find(({ text }) => text !== names[0]?.text);
   if (second !== undefined)
-    unreadLines.push({ text: "has a second host name, so its file may mix two switches", line: second.number });
-  for (const { text, number, children } of blocks) {
+    unreadLines.push({
+      text: "has a second host name, so its file may mix two switches",
+      command: "hostname",
+      line: second.number,
+    });
+  for (const block of blocks) {
+    const { text, children } = block;
     if (text.startsWith("interface ")) continue;
     const list = /(?:^| )vlan(?: configuration)? (\d[\d,-]*)/.exec(text)?.[1];
     const known = /^vlan (?:configuration )?\d/.test(text)
@@ -66,14 +77,15 @@ export function noteUnreadBlocks({ unreadLines, interfaces, filters }: SwitchCon
       : /^(?:vpc domain|mlag conf|vsx$)/.test(text)
         ? ofPairs
         : undefined;
-    const add = (line: number): void => {
+    const add = (line: Line): void => {
       unreadLines.push({
-        ...unreadIn(list === undefined ? "about its pair" : "about a VLAN", line),
+        ...unreadIn(list === undefined ? "about its pair" : "about a VLAN", line.number, line.text),
         vlans: parseVlans(list ?? ""),
       });
     };
-    if (known !== undefined) for (const child of children) if (!known.test(child.text)) add(child.number);
-    if (known === undefined && list !== undefined && !namingVlans.test(text)) add(number);
+    if (known !== undefined)
+      for (const child of children) if (!known.test(child.text) && !appliesOpenList(filters, child.text)) add(child);
+    if (known === undefined && list !== undefined && !namingVlans.test(text)) add(block);
   }
   for (const { name, vlans, accessLists = {}, accessListLine = 0, isShutDown } of interfaces.values())
     if (
@@ -83,6 +95,7 @@ export function noteUnreadBlocks({ unreadLines, interfaces, filters }: SwitchCon
     )
       unreadLines.push({
         text: `has an access list at ${name} that may drop the frames of VMs`,
+        command: platform === "aos-cx" ? "apply access-list" : "access-group",
         line: accessListLine,
         port: name,
       });
@@ -100,13 +113,27 @@ export function noteUnreadBlocks({ unreadLines, interfaces, filters }: SwitchCon
             )),
       );
     if (kind === "map" && (open < 0 || !isNarrow))
-      unreadLines.push({ text: "has a VLAN filter that may drop the frames of VMs", line, vlans });
+      unreadLines.push({
+        text: "has a VLAN filter that may drop the frames of VMs",
+        command: "vlan filter",
+        line,
+        vlans,
+      });
   }
 }
 
 /** True for a rule about single services, multicast or the MAC addresses of gateways. */
 const isNarrowRule = (words: readonly string[]): boolean =>
   / (?:eq |(?:112|vrrp|igmp|pim|ospf) |22[4-9]\.|0000\.(?:0c07|0c9f|5e00)\.|0007\.b4)/i.test(words.join(" "));
+
+/** True if the line applies an access list that lets the frames of VMs pass, in any direction. */
+function appliesOpenList(filters: FilterConfig, text: string): boolean {
+  const [, kind, name] =
+    /^(ip|mac) (?:port )?access-group (\S+)(?: in| out)?$/.exec(text) ??
+    /^apply access-list (ip|mac) (\S+) (?:in|out)$/.exec(text) ??
+    [];
+  return name !== undefined && passesHosts(filters, `${kind} ${name}`);
+}
 
 function passesHosts({ lists }: FilterConfig, name: string): boolean {
   const decisive = lists

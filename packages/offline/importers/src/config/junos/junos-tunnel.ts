@@ -3,7 +3,7 @@ import { parseVlan } from "@trunkline/fabric";
 import { append, grouped, remembered } from "@trunkline/model";
 import { isIpv4, unreadIn, wholeNumber } from "../switch-config.ts";
 import { asNumber, numbersIn, routeTarget, standardTarget, when } from "../tunnel-config.ts";
-import type { Remark, TunnelConfig, VniControl } from "../tunnel-config.ts";
+import type { Doubt, TunnelConfig, VniControl } from "../tunnel-config.ts";
 import type { Statement } from "./statements.ts";
 
 interface Setting {
@@ -70,12 +70,12 @@ export function junosTunnel(statements: readonly Statement[]): TunnelConfig | un
       const peers = found(own, /^vxlan static-remote-vtep-list (\S+)$/);
       const [unread] = found(
         own,
-        /^vxlan (?!vni |ingress-node-replication|multicast-group|static-remote-vtep-list|(?:en|de)capsulate-|unreachable-vtep)/,
+        /^vxlan (?!vni |ingress-node-replication|multicast-group|static-remote-vtep-list|(?:en|de)capsulate-|unreachable-vtep)(.*)/,
       );
       return {
         ...control,
         map: path === undefined ? undefined : [`${path} vxlan vni ${vni}`],
-        doubt: unread === undefined ? control.doubt : unreadIn("about VXLAN", unread.line),
+        doubt: unread === undefined ? control.doubt : unreadIn("about VXLAN", unread.line, `vxlan ${unread.text}`),
         multicast: group && { line: group.line, group: group.text },
         floodList: floodListOf(peers) ?? control.floodList,
         addPeers: (addresses) =>
@@ -113,7 +113,7 @@ function instanceControl(
   const [imported, exported] = [policyTargets(own, global, "import"), policyTargets(own, global, "export")];
   const [unread] = found(
     evpn,
-    /^(?!encapsulation vxlan|extended-vni-list|vni-options|default-gateway|duplicate-mac|multicast-mode|no-core-isolation|remote-ip-host|designated-forwarder|traceoptions|assisted-replication|mac-statistics|irb-symmetric|ip-prefix|oism|smet|leave-sync|es-)/,
+    /^(?!encapsulation vxlan|extended-vni-list|vni-options|default-gateway|duplicate-mac|multicast-mode|no-core-isolation|remote-ip-host|designated-forwarder|traceoptions|assisted-replication|mac-statistics|irb-symmetric|ip-prefix|oism|smet|leave-sync|es-)(.*)/,
   );
   const needed = [
     [own, /^route-distinguisher/, "a route distinguisher for EVPN"],
@@ -122,7 +122,7 @@ function instanceControl(
   const defects = needed
     .slice(found(global, /^routing-options route-distinguisher-id/).length > 0 ? 1 : 0)
     .flatMap(([settings, pattern, what]) =>
-      when(found(settings, pattern).length === 0, { text: `lacks ${what}`, line }),
+      when(found(settings, pattern).length === 0, { cause: pattern.source, text: `lacks ${what}`, line }),
     );
   return (vni) => {
     const specific = found(options.get(vni) ?? [], /vrf-target (?:export )?(target:\S+)$/).slice(-1);
@@ -139,12 +139,16 @@ function instanceControl(
       defects: [
         ...defects,
         ...when(!hasAll && !members.has(vni), {
+          cause: "member",
           text: `does not have VNI ${vni} in its extended-vni-list`,
           line: lists[0]?.line ?? line,
           repair: () => [`${path} protocols evpn extended-vni-list ${vni}`],
         }),
       ],
-      doubt: unread === undefined ? (imported.doubt ?? exported.doubt) : unreadIn("about EVPN", unread.line),
+      doubt:
+        unread === undefined
+          ? (imported.doubt ?? exported.doubt)
+          : unreadIn("about EVPN", unread.line, `evpn ${unread.text}`),
       targets: {
         line: (specific[0] ?? automatic)?.line ?? exported.line ?? line,
         imports: [...(specific.length > 0 ? targetsOf(accepted) : derived), ...fromOthers, ...imported.targets],
@@ -163,7 +167,7 @@ function policyTargets(
   own: readonly Setting[],
   global: readonly Setting[],
   direction: "import" | "export",
-): { readonly targets: readonly string[]; readonly isPolicy?: true; readonly line?: number; readonly doubt?: Remark } {
+): { readonly targets: readonly string[]; readonly isPolicy?: true; readonly line?: number; readonly doubt?: Doubt } {
   const policies = below(own, `vrf-${direction}`);
   const plain = found(own, new RegExp(`^vrf-target (?:${direction} )?(target:\\S+)$`)).slice(-1);
   if (policies[0] === undefined) return { targets: targetsOf(plain), line: plain[0]?.line };
@@ -196,6 +200,6 @@ function policyTargets(
     targets: members.flat(),
     isPolicy: true,
     line,
-    doubt: isUnderstood ? undefined : unreadIn("with a policy for EVPN routes", line),
+    doubt: isUnderstood ? undefined : unreadIn("with a policy for EVPN routes", line, "policy-statement"),
   };
 }

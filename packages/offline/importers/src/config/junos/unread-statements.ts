@@ -18,10 +18,12 @@ export function unreadStatements(
     const [keyword, name = "", ...rest] = words[0] === "routing-instances" ? words.slice(2) : words;
     if (keyword === "vlans" || keyword === "bridge-domains")
       return vlans.has(name) && !ofVlans.test(rest.join(" "))
-        ? [{ ...unreadIn("in a VLAN", line), vlans: vlans.get(name) }]
+        ? [{ ...unreadIn("in a VLAN", line, rest.join(" ")), vlans: vlans.get(name) }]
         : [];
     const port = keyword === "interfaces" ? interfaces.get(name) : undefined;
     if (port === undefined || (interfaces.get(port.parent ?? "") ?? port).vlans.kind === "routed") return [];
-    return ofPorts.test(rest.join(" ")) ? [] : [{ ...unreadIn(`in ${name}`, line), port: name }];
+    return ofPorts.test(rest.join(" "))
+      ? []
+      : [{ ...unreadIn(`in ${name}`, line, rest.join(" ").replace(/^unit \S+ /, "")), port: name }];
   });
 }

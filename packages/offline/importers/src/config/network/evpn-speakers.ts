@@ -2,7 +2,7 @@
 import { bareAddress, disjointSets } from "@trunkline/fabric";
 import { append, grouped } from "@trunkline/model";
 import { unreadIn } from "../switch-config.ts";
-import type { EvpnSession, Remark } from "../tunnel-config.ts";
+import type { Doubt, EvpnSession, Remark } from "../tunnel-config.ts";
 import type { Switch } from "./switches.ts";
 
 export interface Speaker {
@@ -13,7 +13,7 @@ export interface Speaker {
   readonly rewritesTargets: boolean;
   /** The reason why no session works. */
   readonly defect?: Remark;
-  readonly doubt?: Remark;
+  readonly doubt?: Doubt;
   /** The sessions of the whole domain that do not work. */
   readonly brokenSessions: readonly (Remark & { readonly owner: Switch })[];
 }
@@ -67,10 +67,11 @@ export function speakersOf(switches: readonly Switch[]): ReadonlyMap<Switch, Spe
       const { bgp, platform, tunnel } = one.config;
       const own = working(one);
       const isRead = !["cumulus", "nvue"].includes(platform);
-      const filters = own.map(({ session, far, back }): Remark | undefined => {
+      const filters = own.map(({ session, far, back }): Doubt | undefined => {
         if (back?.passesRoutes === false && far?.config.tunnel === undefined && far?.config.bgp?.asn !== bgp?.asn)
           return {
             text: `gets its EVPN routes from ${far?.name}, which lacks "retain route-target all" or an unchanged next hop`,
+            command: "retain",
             line: back.line,
             file: far?.config.file,
           };
@@ -78,7 +79,7 @@ export function speakersOf(switches: readonly Switch[]): ReadonlyMap<Switch, Spe
         return line === undefined
           ? undefined
           : {
-              ...unreadIn("with a filter for its EVPN routes", line),
+              ...unreadIn("with a filter for its EVPN routes", line, "route-map"),
               file: session.filterLine === undefined ? far?.config.file : undefined,
             };
       });

@@ -31,6 +31,9 @@ export function peersOf(switches: readonly Switch[], cabling: Cabling, notes: No
   for (const group of grouped(single(), (one) => `${domainOf(one)} ${addressesOf(one)}`).values())
     if (!isContradicted(group)) join(group);
   for (const group of grouped(single(), domainOf).values()) if (!isContradicted(group)) join(group);
+  // Only a pair may share a tunnel address, so two halves with one address are meant to be a pair.
+  for (const [address, group] of grouped(single(), ({ config }) => config.vtep?.address))
+    if (address !== undefined && !isContradicted(group)) join(group);
   for (const { name, config } of single())
     notes.add(
       `${config.file}:${config.line}`,

@@ -69,15 +69,16 @@ export function faultsOf(leaf: Leaf, main: readonly Leaf[]): readonly TunnelFaul
   const { vlan, vni, defects } = leaf;
   if (main[0] !== undefined && main[0].vni !== vni) return [mappingFault(leaf, main)];
   if (defects.length > 0)
-    return defects.map((defect) =>
-      faultAt(
+    return defects.map((defect) => ({
+      cause: defect.cause,
+      ...faultAt(
         leaf,
         "defect",
         `${defect.text}, so VLAN ${vlan} does not cross VXLAN there`,
         [placeOf(leaf, defect)],
         defect.repair?.(main[0]),
       ),
-    );
+    }));
   const model = main.find((other) => conflictOf(leaf, other) !== undefined);
   const kind = model && conflictOf(leaf, model);
   if (model === undefined || kind === undefined) return [];

@@ -4,7 +4,7 @@ import type { Device, Segment } from "@trunkline/fabric";
 import { append, defined, grouped, remembered } from "@trunkline/model";
 import type { LeafFault, TunnelFaults } from "../config-import.ts";
 import type { SwitchConfig, UnreadLine } from "../switch-config.ts";
-import type { Remark } from "../tunnel-config.ts";
+import type { Defect, Doubt } from "../tunnel-config.ts";
 import type { Cabling } from "./cabling.ts";
 import { speakersOf } from "./evpn-speakers.ts";
 import type { Speaker } from "./evpn-speakers.ts";
@@ -13,6 +13,7 @@ import type { Sites } from "./sites.ts";
 import type { Switch } from "./switches.ts";
 import { mappingFault } from "./tunnel-faults.ts";
 import type { Leaf } from "./tunnel-faults.ts";
+import { underlayDefect } from "./underlay.ts";
 import { islandsOf } from "./vni-islands.ts";
 
 export interface Overlay {
@@ -43,6 +44,8 @@ export function overlayOf(
     new Set(vteps.map(({ name }) => sets.find(name))).size <= 1 &&
     vteps.every(({ config }) => config.vtep?.address !== undefined);
   const speakers = speakersOf(vteps.length === 0 ? [] : switches);
+  const underlays = new Map(vteps.map((owner) => [owner, underlayDefect(owner, cabling)]));
+  const leafAt = (owner: Switch, vlan: number): Leaf => leafOf(owner, vlan, speakers.get(owner), underlays.get(owner));
   const vlansOfVni = new Map<number, Set<number>>();
   for (const { config } of vteps)
     for (const [vlan, { vni }] of config.tunnel?.vnis ?? []) remembered(vlansOfVni, vni, () => new Set()).add(vlan);
@@ -52,7 +55,7 @@ export function overlayOf(
     vteps.filter((one) => segment.sites?.includes(sites.get(one) ?? "") !== false);
   const stretches = new Map<Segment, Stretch>();
   const stretch = (segment: Segment): Stretch =>
-    remembered(stretches, segment, () => stretchOf(segment, ownersOf(segment), speakers, peers, isTranslated));
+    remembered(stretches, segment, () => stretchOf(segment, ownersOf(segment), speakers, leafAt, peers, isTranslated));
   const extended = new Map<Switch, Segment[]>();
   for (const segment of segments)
     if (segment.vni !== undefined) for (const owner of ownersOf(segment)) append(extended, owner, segment);
@@ -89,7 +92,7 @@ export function overlayOf(
       return [...doubts.values()];
     },
     vtepOf: (owner) => {
-      const { vtep, vlans } = owner.config;
+      const { vtep, vlans, platform } = owner.config;
       const states = statesOf(owner);
       const joined = states.filter(({ island }) => island !== undefined);
       const numbers = (some: typeof states): readonly number[] => some.map(({ vlan }) => vlan);
@@ -109,9 +112,10 @@ export function overlayOf(
                 vlans: joined.length === states.length ? undefined : numbers(joined),
                 islands: islands.length === 0 ? undefined : islands,
               } as const),
-        uncertainVlans: numbers(
-          joined.filter(({ vlan, leaf }) => vlans.has(vlan) && (!isJoined || isTranslated(leaf?.vni))),
-        ),
+        uncertainVlans:
+          vtep !== undefined && platform === "os10"
+            ? [...vlans.keys()].toSorted((a, b) => a - b)
+            : numbers(joined.filter(({ vlan, leaf }) => vlans.has(vlan) && (!isJoined || isTranslated(leaf?.vni)))),
       };
     },
   };
@@ -121,14 +125,21 @@ function stretchOf(
   { name: segment, vlan }: Segment,
   owners: readonly Switch[],
   speakers: ReadonlyMap<Switch, Speaker>,
+  leafInVlan: (owner: Switch, vlan: number) => Leaf,
   peers: Peers,
   isTranslated: (vni?: number) => boolean,
 ): Stretch {
-  const isUnjudged = ({ config: { tunnel, vlans } }: Switch): boolean =>
-    tunnel === undefined
-      ? vlans.get(vlan)?.vni !== undefined
-      : tunnel.routedVnis?.has(tunnel.vnis.get(vlan)?.vni ?? 0) === true;
-  const leafAt = (owner: Switch): Leaf => leafOf(owner, vlan, speakers.get(owner));
+  const isRouted = ({ config: { tunnel } }: Switch): boolean =>
+    tunnel?.routedVnis?.has(tunnel.vnis.get(vlan)?.vni ?? 0) === true;
+  // The VNI of a VRF has another control plane, so only the defects that stop all tunnels count for it.
+  const leafAt = (owner: Switch): Leaf => {
+    const leaf = leafInVlan(owner, vlan);
+    return isRouted(owner) ? { ...leaf, defects: leaf.defects.filter(({ stopsAll }) => stopsAll) } : leaf;
+  };
+  const isUnjudged = (owner: Switch): boolean =>
+    owner.config.tunnel === undefined
+      ? owner.config.vlans.get(vlan)?.vni !== undefined
+      : isRouted(owner) && leafAt(owner).defects.length === 0;
   const mapped = withBundleDoubts(
     owners.filter((owner) => owner.config.tunnel?.vnis.has(vlan) === true && !isUnjudged(owner)).map(leafAt),
   );
@@ -162,21 +173,26 @@ function stretchOf(
         leaf: owner.name,
         model: main[0]?.owner.name,
         isMistake:
-          differsFromPeer || (isAlone && mapped.length > 1 && !isTranslated(leaf.vni) && fault.kind !== "unmapped"),
+          differsFromPeer ||
+          isRouted(owner) ||
+          (isAlone && mapped.length > 1 && !isTranslated(leaf.vni) && fault.kind !== "unmapped"),
       }));
     },
   };
 }
 
-function leafOf(owner: Switch, vlan: number, speaker: Speaker | undefined): Leaf {
+function leafOf(owner: Switch, vlan: number, speaker: Speaker | undefined, underlay: Defect | undefined): Leaf {
   const { tunnel, vtep } = owner.config;
   const { vni = 0, line = tunnel?.line ?? owner.config.line } = tunnel?.vnis.get(vlan) ?? {};
   const control = tunnel?.control(vlan, vni) ?? { defects: [] };
   const { defect, doubt }: Partial<Speaker> = (control.targets && speaker) ?? {};
-  const defects = defect === undefined || control.doubt !== undefined ? control.defects : [...control.defects, defect];
+  const defects =
+    defect === undefined || control.doubt !== undefined
+      ? control.defects
+      : [...control.defects, { ...defect, cause: "sessions" }];
   return {
     ...control,
-    defects,
+    defects: underlay === undefined ? defects : [underlay, ...defects],
     doubt: control.doubt ?? doubt,
     owner,
     speaker,
@@ -191,8 +207,9 @@ function leafOf(owner: Switch, vlan: number, speaker: Speaker | undefined): Leaf
 function withBundleDoubts(leaves: readonly Leaf[]): readonly Leaf[] {
   const count = (isBundled: boolean): number => leaves.filter((leaf) => leaf.isBundled === isBundled).length;
   const rarer = count(true) < count(false);
-  const doubtOf = ({ targets, line }: Leaf): Remark => ({
+  const doubtOf = ({ targets, line }: Leaf): Doubt => ({
     text: "differs from other leaves in the use of a VLAN-aware bundle",
+    command: "vlan-aware-bundle",
     line: targets?.line ?? line,
   });
   return leaves.map((leaf) => (leaf.isBundled === rarer ? { ...leaf, doubt: leaf.doubt ?? doubtOf(leaf) } : leaf));

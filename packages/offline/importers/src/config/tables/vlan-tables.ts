@@ -46,6 +46,7 @@ export function applyVlanTable(config: SwitchConfig, file: string, rows: readonl
   if (missing.length > 0)
     config.unreadLines.push({
       text: "defines VLANs that are not active in its saved VLAN table",
+      command: "show vlan",
       file,
       line: rows[0]?.line ?? 1,
       vlans: bitsOf(missing),

@@ -8,24 +8,29 @@ export interface Line {
   readonly indent: number | undefined;
   /** Without leading and trailing spaces. */
   readonly text: string;
+  /** A setting that was entered at a prompt. */
+  readonly isTyped?: true;
 }
 
 export interface Section {
   /** The host name in the prompt. */
   readonly host?: string;
   readonly command?: string;
+  /** Settings that were entered at prompts, with the answers of the switch. */
+  readonly isTyped?: true;
   readonly lines: readonly Line[];
 }
 
 export function sectionsOf(text: string): readonly Section[] {
-  const sections: { host?: string; command?: string; lines: Line[] }[] = [{ lines: [] }];
+  const sections: { host?: string; command?: string; isTyped?: true; lines: Line[] }[] = [{ lines: [] }];
   for (const line of withoutBanners(linesOf(text))) {
     const [, host, mode, command = ""] = prompt.exec(line.text) ?? [];
     const current = sections.at(-1);
     if (host === undefined) current?.lines.push(line);
-    else if (mode !== undefined || typedSetting.test(command)) {
-      if (current?.host !== host || current.command !== undefined) sections.push({ host, lines: [] });
-      sections.at(-1)?.lines.push({ number: line.number, indent: undefined, text: command });
+    else if (mode === undefined ? typedSetting.test(command) : !/^(?:do )?sh(?:ow?)? /.test(command)) {
+      if (current?.host !== host || current.isTyped !== true) sections.push({ host, isTyped: true, lines: [] });
+      const indent = mode === "(config)" ? 0 : undefined;
+      sections.at(-1)?.lines.push({ number: line.number, indent, text: command, isTyped: true });
     } else if (command === "") sections.push({ host, lines: [] });
     else if ((line.indent ?? 0) === 0 || command.startsWith("sh")) sections.push({ host, command, lines: [] });
     else current?.lines.push(line);
