@@ -121,13 +121,14 @@ describe.skipIf(!isRoot)("a disk that the target does not share", () => {
     expect(report.evidence.find(({ rule }) => rule === "disk-copy")?.message).toContain("Before you remove this file");
   });
 
-  test("is neither treated as shared nor copied if the target has an old file with the same path", async () => {
+  test("is neither treated as shared nor copied if the target has an old file with the same path that has changed", async () => {
+    await virsh(lab, "h1", "vol-resize", diskPath, "1M", "--delta");
     const plain = await reportOf(migrate("h1"));
     expect(plain.outcome).toBe("refused");
     expect(checkOf(plain, "other-disk")[0]?.message).toContain("another file");
     const copying = await reportOf(migrate("h1", "--copy-storage", "full"));
     expect(copying.outcome).toBe("refused");
-    expect(checkOf(copying, "disk-copy")[0]?.message).toContain("overwrite");
+    expect(checkOf(copying, "disk-copy")[0]?.message).toContain("must not replace it");
     await virsh(lab, "h1", "vol-delete", diskPath);
     const back = await reportOf(migrate("h1", "--copy-storage", "full"));
     expect(back).toMatchObject({ outcome: "completed", runsOn: "h1" });
