@@ -3,6 +3,14 @@ import { LibvirtError, remoteErrorCode } from "@trunkline/libvirt";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 
+/** A call has taken too long, although the daemon answers others. Its result is as unknown as after any timeout. */
+export class HostBusyError extends LibvirtError {
+  constructor(message: string) {
+    const hint = "A VM that starts or exits slowly, or storage that hangs, delays libvirt. Try again later.";
+    super("libvirt.timeout", message, { hint });
+  }
+}
+
 export function hostError(host: HostName, doing: string, cause: unknown): TrunklineError {
   if (cause instanceof TrunklineError) return cause;
   if (cause instanceof LibvirtError && cause.remote !== undefined)
@@ -12,7 +20,8 @@ export function hostError(host: HostName, doing: string, cause: unknown): Trunkl
       details: { host, libvirtCode: cause.remote.code, libvirtDomain: cause.remote.domain },
     });
   const hint = cause instanceof LibvirtError ? { hint: cause.hint } : {};
-  return new TrunklineError("host.unreachable", `${host} is unreachable (could not ${doing}): ${messageOf(cause)}`, {
+  const state = cause instanceof HostBusyError ? "busy" : "unreachable";
+  return new TrunklineError("host.unreachable", `${host} is ${state} (could not ${doing}): ${messageOf(cause)}`, {
     cause,
     ...hint,
     details: { host },

@@ -73,6 +73,7 @@ import { systemClock } from "../system/system-clock.ts";
 import { withVlanOrigins, withoutTargetChoices } from "./target-choices.ts";
 import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./storage/checkpoints.ts";
 import { commonCpu, compareCpu, hostCpuOf, processorOf } from "./compare-cpu.ts";
+import { withBusyCalls } from "./busy-calls.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
 import { openConsole } from "./guest/consoles.ts";
 import type { ConsoleHost } from "./guest/consoles.ts";
@@ -117,7 +118,7 @@ import { startVm } from "./start-timeout.ts";
 import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
 import { vmLayouts } from "./vm-figures.ts";
-import { askJob, askJobName } from "./vm-job.ts";
+import { askJobName, askJobOfAny, isStartingUp } from "./vm-job.ts";
 import type { Relay } from "../relay/relay.ts";
 import { tuneTransfer } from "./tune-transfer.ts";
 import { watchEvents } from "./watch-events.ts";
@@ -142,7 +143,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     this.uri = host.uri;
     const open = libvirtOf(host, connections);
     this.#consoleHost = { host, ssh: connections?.of(host), openLibvirt: open };
-    this.#control = new ConnectionHolder(withDriverLinks(open));
+    this.#control = new ConnectionHolder(withBusyCalls(withDriverLinks(open)));
     this.#observation = new ConnectionHolder(open);
     this.#surveyor = new Surveyor(host.name, layouts);
     this.#facts = new Surveyor(host.name, layouts, this.#surveyor);
@@ -182,7 +183,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       const connection = await this.#control.get(bounded);
       const state = await connection.call("domainGetState", { dom, flags: 0 }, { signal: bounded });
       const power = powerOf(state.state);
-      const job = power === "shutoff" ? "none" : await askJob(connection, dom, { signal: bounded });
+      const job = power === "shutoff" ? "none" : await askJobOfAny(connection, dom, bounded);
       const hasShutDown = power === "shutoff" && state.reason === shutoffReason.shutdown;
       return {
         kind: "present",
@@ -200,7 +201,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async describeVm(vm: VmId, signal: AbortSignal): Promise<VmDescription | undefined> {
     const dom = domByUuid(vm);
     const doing = `describe VM ${vm}`;
-    const askForJob = async (connection: Connection): Promise<JobKind> => await askJob(connection, dom, { signal });
+    const askForJob = async (connection: Connection): Promise<JobKind> => await askJobOfAny(connection, dom, signal);
     const job = await ifPresent(async () => await this.#on(doing, signal, askForJob));
     if (job === undefined) return undefined;
     // libvirt 11.0 to 11.4 would delay the reply until the VM has arrived.
@@ -214,19 +215,23 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const document = parseXml(xml.xml);
     const domain = parseDomain(document);
     const args = { dom, needResults: 0, flags: 0 };
+    // Questions to QEMU would wait until the VM has started.
+    const isStarting =
+      job === "other" && (await this.#on(doing, signal, async (line) => await isStartingUp(line, dom, signal)));
+    const balloon = { doms: [dom], stats: statsGroups.balloon, flags: 0 };
     const [references, snapshots, checkpointCount, stats, ramBlockBytes] = await Promise.all([
       this.#on(doing, signal, async (line) => await withoutTargetChoices(line, dom, readReferences(document), signal)),
       this.#ask(doing, "domainListAllSnapshots", args, signal),
       this.#on(doing, signal, async (line) => await countCheckpoints(line, vm, signal)),
-      this.#ask(doing, "connectGetAllDomainStats", { doms: [dom], stats: statsGroups.balloon, flags: 0 }, signal),
-      domain.type === "qemu" ? this.#ramBlockBytes(dom, signal) : undefined,
+      isStarting ? undefined : this.#ask(doing, "connectGetAllDomainStats", balloon, signal),
+      domain.type === "qemu" && !isStarting ? this.#ramBlockBytes(dom, signal) : undefined,
     ]);
-    const rssKiB = numberParam(stats.records[0]?.params ?? [], "balloon.rss");
+    const rssKiB = numberParam(stats?.records[0]?.params ?? [], "balloon.rss");
     const assignedBytes = domain.memoryMiB * 1024 * 1024;
     // The resident size leaves out huge pages.
     const residentBytes = rssKiB === undefined ? undefined : domain.hasHugePages ? assignedBytes : rssKiB * 1024;
     const jobName =
-      job === "other"
+      job === "other" && !isStarting
         ? await this.#on(doing, signal, async (line) => await askJobName(line, dom, { signal }))
         : undefined;
     const described = describe(domain, references, {

@@ -25,6 +25,7 @@ import type { Connection } from "@trunkline/libvirt";
 import type { VmSummary } from "@trunkline/model";
 import { Deadlines, unlessAborted, sharedLimits } from "@trunkline/ports";
 import { systemClock } from "../system/system-clock.ts";
+import { reasonOf } from "./domain-state.ts";
 import { remoteCodeOf } from "./errors.ts";
 import type { VmRecord } from "./vm-figures.ts";
 import { askJob } from "./vm-job.ts";
@@ -71,7 +72,9 @@ export class VmDescriptions {
 
   async #askAll(wanted: readonly VmRecord[], signal: AbortSignal): Promise<Described> {
     const answers = new Map<string, FromXml | "vanished">();
-    const rest = wanted.filter(({ dom }) => !this.#open.has(dom.uuid)).values();
+    // libvirt would answer for a VM that is starting only after the start, which can take minutes.
+    const isStarting = ({ figures }: VmRecord): boolean => reasonOf(figures.state, figures.reason) === "starting-up";
+    const rest = wanted.filter((vm) => !this.#open.has(vm.dom.uuid) && !isStarting(vm)).values();
     const askOneByOne = async (): Promise<void> => {
       for (const one of rest) {
         const answer = await this.#askInTime(one, signal);

@@ -1,8 +1,38 @@
 import { jobOperation, numberParam, remoteErrorCode } from "@trunkline/libvirt";
 import type { CallOptions, Connection, Dom } from "@trunkline/libvirt";
 import type { JobKind } from "@trunkline/model";
+import { systemClock } from "../system/system-clock.ts";
 import { remoteCodeOf } from "./errors.ts";
-import { jobOf } from "./domain-state.ts";
+import { jobOf, reasonOf } from "./domain-state.ts";
+
+const limits = {
+  /** Time after which a question about a job may be waiting for the start of its VM. */
+  jobAnswerMs: 1_000,
+} as const;
+
+/**
+ * Also answers for a VM that is starting, whose start is a job of the kind `other`. libvirt would answer only after the
+ * start, unless the VM is arriving (qemuDomainGetJobStatsInternal).
+ */
+export async function askJobOfAny(connection: Connection, dom: Dom, signal: AbortSignal): Promise<JobKind> {
+  const done = new AbortController();
+  const until = AbortSignal.any([signal, done.signal]);
+  const job = askJob(connection, dom, { signal: until });
+  const ofStart = async (): Promise<JobKind> => {
+    await systemClock.sleep(limits.jobAnswerMs, done.signal);
+    return (await isStartingUp(connection, dom, until)) ? "other" : await job;
+  };
+  try {
+    return await Promise.race([job, ofStart()]);
+  } finally {
+    done.abort();
+  }
+}
+
+export async function isStartingUp(connection: Connection, dom: Dom, signal: AbortSignal): Promise<boolean> {
+  const { state, reason } = await connection.call("domainGetState", { dom, flags: 0 }, { signal });
+  return reasonOf(state, reason) === "starting-up";
+}
 
 export async function askJob(connection: Connection, dom: Dom, options: CallOptions): Promise<JobKind> {
   try {
