@@ -108,10 +108,6 @@ export const limits = {
   startPausesMs: [10_000, 30_000, 120_000],
   /** A start that fails after this time is slow. A repeated request waits at most as long in libvirt (QEMU_JOB_WAIT_TIME). */
   slowStartMs: 30_000,
-  /** Time after which a start is ended. QEMU waits 300 s for silent Ceph monitors. */
-  startTimeoutMs: 120_000,
-  /** Additional time, because the kernel zeroes huge and preallocated pages during the start. */
-  startMsPerGiB: 1_000,
   /**
    * Retry interval and timeout for a disk lock of the failed host. NFS holds such a lock for 92 s, sanlock for 141 s.
    */

@@ -395,6 +395,7 @@ export class Service implements ControlPlane {
       definitions,
       isAsleep,
       moves: this.moves,
+      stopSignal,
       diskMoveOf: (vm) => diskQueue.begunOf(vm)?.request,
     });
 

@@ -42,6 +42,15 @@ const occupiesHost: Readonly<Record<PowerState, boolean>> = {
 
 export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean => occupiesHost[power];
 
+/**
+ * The time limit of a start or a power-off: two minutes, and 1 s for each GiB. The kernel zeroes huge and preallocated
+ * pages before QEMU answers, and frees them before it exits. libvirt's own limit of a start is 30 s and 1 s for each GiB.
+ */
+export const powerTimeoutMs = (memoryMiB: number): number => 120_000 + Math.ceil(memoryMiB / 1_024) * 1_000;
+
+/** Clients wait this long for a start or power-off, which the controller limits by the VM's size. Enough for 24 TiB. */
+export const longestPowerActionMs = 7 * 3_600_000;
+
 /** Memory of the VM that is not in huge pages. */
 export const ordinaryMemoryMiB = ({ hasHugePages, memoryMiB }: Pick<VmSummary, "hasHugePages" | "memoryMiB">): number =>
   hasHugePages === true ? 0 : memoryMiB;

@@ -13,7 +13,7 @@
  * - A VM that is starting up does not run yet, but prevents other starts.
  * - Another target is tried only after the previous target has reported that it does not run the VM, or is proven off.
  */
-import { commandLine } from "@trunkline/model";
+import { commandLine, powerTimeoutMs } from "@trunkline/model";
 import type { FailoverAutomation, HostName, RestartPhase, RestartTry, VmRestart } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
@@ -142,8 +142,7 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
   const { target } = restart;
   if (target !== null && runsOn === target) return rest(running(restart, target, status));
   if (target === null || onTarget === "off") return rest(targetFailed(restart, at));
-  const timeoutMs = limits.startTimeoutMs + Math.ceil(restart.memoryMiB / 1_024) * limits.startMsPerGiB;
-  const isLate = startingForMs >= timeoutMs;
+  const isLate = startingForMs >= powerTimeoutMs(restart.memoryMiB);
   const isSlow = startingForMs >= limits.slowStartMs;
   if (onTarget === "starting") {
     const waiting = isSlow ? { ...restart, why: `it is still starting up on ${target}` } : restart;

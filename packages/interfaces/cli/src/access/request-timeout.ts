@@ -1,4 +1,6 @@
-const timeoutMs = { usual: 60_000, long: 300_000 } as const;
+import { longestPowerActionMs } from "@trunkline/model";
+
+const timeoutMs = { usual: 60_000, long: 300_000, power: longestPowerActionMs } as const;
 
 const timers = new WeakMap<AbortSignal, () => void>();
 

@@ -3,7 +3,7 @@
  * code. Without this, a timeout is a `DOMException`, whose `code` is a number.
  */
 import type { AnswerOf, CallOptions, Client, InputOf, OperationId } from "@trunkline/api";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { longestPowerActionMs, messageOf, TrunklineError } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export interface PageClient extends Pick<Client, "followEvents"> {
@@ -14,10 +14,11 @@ export interface PageClient extends Pick<Client, "followEvents"> {
   ) => Promise<AnswerOf<Id>>;
 }
 
-export function timedClient(client: Client, timeoutMs: number = limits.requestTimeoutMs): PageClient {
+export function timedClient(client: Client, usualMs: number = limits.requestTimeoutMs): PageClient {
   return {
     followEvents: client.followEvents,
     call: async (id, input, { signal, idempotencyKey } = {}) => {
+      const timeoutMs = id === "vms.power" ? longestPowerActionMs : usualMs;
       const timeout = new AbortController();
       const late = new TrunklineError("service.timeout", `the server did not answer within ${timeoutMs / 1_000} s`);
       const timer = setTimeout(() => timeout.abort(late), timeoutMs);

@@ -27,13 +27,22 @@ async function daemon(slowVms: number, slowMs: number, isAlive = true) {
       await clock.sleep(places[place] - clock.nowMs(), new AbortController().signal);
       return {};
     };
-    return { uri: "test", isOpen: true, closed: closed.promise, call, close: noop, openStream: noop, onEvent: noop, registerEvents: noop } as unknown as Connection;
+    return {
+      uri: "test",
+      isOpen: true,
+      closed: closed.promise,
+      call,
+      close: noop,
+      openStream: noop,
+      onEvent: noop,
+      registerEvents: noop,
+    } as unknown as Connection;
   };
   const connection = await withBusyCalls(open, clock)(never);
   const ask = async (vm: number, timeoutMs?: number): Promise<string> =>
     await connection.call("domainGetJobStats", { dom: domByUuid(uuidOf(vm)), flags: 0 }, { timeoutMs }).then(
       () => "answered",
-      (error: Error) => error.message,
+      (error: unknown) => String(error),
     );
   return { clock, seen, ask };
 }
@@ -66,7 +75,9 @@ test("a question that was given up is sent again only after its answer", async (
 
 test("many questions about one slow VM leave room for the others", async () => {
   const { clock, ask } = await daemon(1, 600_000);
-  const answers = await clock.run(Promise.all([...Array.from({ length: 30 }, () => 1), 100].map(async (vm) => await ask(vm, 5_000))));
+  const answers = await clock.run(
+    Promise.all([...Array.from({ length: 30 }, () => 1), 100].map(async (vm) => await ask(vm, 5_000))),
+  );
   expect(answers.at(-1)).toBe("answered");
 });
 

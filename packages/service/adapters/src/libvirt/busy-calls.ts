@@ -137,7 +137,10 @@ class BusyCalls {
       const text = `The connection to ${connection.uri} received no answer to ${procedure} within ${waitedMs} ms`;
       if (ownMs !== undefined) return new LibvirtError("libvirt.timeout", `${text}.`);
       const probe = connection.call("connectGetLibVersion", undefined, { timeoutMs: sharedLimits.hostAnswerMs });
-      const isAlive = await unlessAborted(probe.then(Boolean, () => false), done);
+      const isAlive = await unlessAborted(
+        probe.then(Boolean, () => false),
+        done,
+      );
       if (!isAlive) return new LibvirtError("libvirt.timeout", `${text}.`);
       if (waitedMs >= limits.busyMs) return new HostBusyError(`${text}, but to other calls.`);
     }
@@ -195,7 +198,10 @@ function questionOf(procedure: ProcedureName, args: unknown): string | undefined
 }
 
 const cancelled = (procedure: ProcedureName, { uri }: Connection): LibvirtError =>
-  new LibvirtError("libvirt.aborted", `The connection to ${uri} was waiting for ${procedure} when the call was cancelled.`);
+  new LibvirtError(
+    "libvirt.aborted",
+    `The connection to ${uri} was waiting for ${procedure} when the call was cancelled.`,
+  );
 
 const ignore = (): undefined => undefined;
 

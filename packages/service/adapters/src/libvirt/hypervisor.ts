@@ -114,7 +114,7 @@ import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./storage/snapsho
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage/storage-pools.ts";
 import { catchUp, resumeVm } from "./resume-vm.ts";
 import { runningEmulatorOf } from "./running-emulator.ts";
-import { startVm } from "./start-timeout.ts";
+import { destroyVm, startVm } from "./start-timeout.ts";
 import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
 import { vmLayouts } from "./vm-figures.ts";
@@ -400,7 +400,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async powerOff(vm: VmId, signal: AbortSignal): Promise<void> {
-    await this.#ask("power the VM off", "domainDestroy", { dom: domByUuid(vm) }, signal);
+    await this.#on("power the VM off", signal, async (line) => await destroyVm(line, vm, signal));
   }
 
   async openConsole(vm: VmId, kind: ConsoleKind, signal: AbortSignal): Promise<VmConsoleLine | undefined> {
@@ -649,7 +649,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async destroy(vm: VmId, signal: AbortSignal): Promise<void> {
-    await this.#ifPresent("stop its copy of the VM", "domainDestroy", { dom: domByUuid(vm) }, signal);
+    const destroy = async (line: Connection): Promise<void> => await destroyVm(line, vm, signal);
+    await ifPresent(async () => await this.#on("stop its copy of the VM", signal, destroy));
   }
 
   async close(): Promise<void> {

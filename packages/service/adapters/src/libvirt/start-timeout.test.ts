@@ -1,9 +1,9 @@
-import { LibvirtError, encodeAnswer, remoteErrorCode } from "@trunkline/libvirt";
-import { hostName, vmId } from "@trunkline/model";
+import { domainState, encodeAnswer, LibvirtError, remoteErrorCode } from "@trunkline/libvirt";
+import { hostName, powerTimeoutMs, vmId } from "@trunkline/model";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { LibvirtHypervisor } from "./hypervisor.ts";
 import { SmallLibvirt, smallVm, uuidOf } from "./small-libvirt.fixture.ts";
-import { startError, startTimeoutMs } from "./start-timeout.ts";
+import { startError } from "./start-timeout.ts";
 
 const never = new AbortController().signal;
 let libvirt: SmallLibvirt;
@@ -19,7 +19,7 @@ afterEach(async () => {
 
 it("the start timeout is longer than libvirt's own: 30 s, and 1 s for each GiB of memory", () => {
   for (const memoryGiB of [1, 64, 1024, 6144])
-    expect(startTimeoutMs(memoryGiB * 1024)).toBeGreaterThan((30 + memoryGiB) * 1000);
+    expect(powerTimeoutMs(memoryGiB * 1024)).toBeGreaterThan((30 + memoryGiB) * 1000);
 });
 
 it.each([
@@ -45,3 +45,17 @@ it.each(["libvirt.timeout", "libvirt.aborted", "libvirt.closed"] as const)(
     });
   },
 );
+
+it.each([
+  ["Failed to terminate process 7 with SIGKILL: Device or resource busy", "fulfilled"],
+  ["the domain is not running", "rejected"],
+])("a power-off follows the VM's state only if its QEMU still exits: %s", async (message, status) => {
+  const states = [domainState.running, domainState.shutoff];
+  libvirt.changes = {
+    domainDestroy: () => ({ refuse: remoteErrorCode.operationFailed, message }),
+    domainGetState: () => encodeAnswer("domainGetState", { state: states.shift() ?? 0, reason: 0 }),
+  };
+  await libvirt.start();
+  expect(await Promise.allSettled([hypervisor.powerOff(vmId(uuidOf(1)), never)])).toMatchObject([{ status }]);
+  expect(states).toHaveLength(status === "fulfilled" ? 0 : 2);
+});

@@ -20,7 +20,7 @@ import {
 } from "@trunkline/libvirt";
 import type { Connection, Dom, LibvirtError, TypedParam } from "@trunkline/libvirt";
 import { defaultThrottleTrigger } from "@trunkline/migration";
-import { TrunklineError, assert, messageOf } from "@trunkline/model";
+import { assert, messageOf, powerTimeoutMs, TrunklineError } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
@@ -31,7 +31,7 @@ import { mibPerS } from "./figures.ts";
 import { activateDisks } from "./storage/activate-disks.ts";
 import { askMonitor } from "./monitor.ts";
 import { libvirtOf } from "./open-libvirt.ts";
-import { startError, startTimeoutMs } from "./start-timeout.ts";
+import { startError } from "./start-timeout.ts";
 import { libvirtLimits } from "./limits.ts";
 import { renamedXml } from "./renamed-xml.ts";
 
@@ -235,7 +235,7 @@ class LibvirtTransfer implements Transfer {
       // definition and lose changes for the next boot (virsh … --config).
       const params = [...this.#params(), typedParam.string("destination_xml", this.#xml)];
       const args = { params, cookie: this.#cookie, flags: this.#commonFlags };
-      const timeoutMs = startTimeoutMs(this.#options.memoryMiB ?? 0);
+      const timeoutMs = powerTimeoutMs(this.#options.memoryMiB ?? 0);
       const { cookie, uri } = await connection
         .call("domainMigratePrepare3Params", args, { signal, timeoutMs })
         .catch((error: unknown) => {

@@ -8,7 +8,7 @@
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
-import { commandLine, isNamed, messageOf, remembered, TrunklineError } from "@trunkline/model";
+import { commandLine, isNamed, messageOf, powerTimeoutMs, remembered, TrunklineError } from "@trunkline/model";
 import type { HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf, shouldRun } from "./last-seen.ts";
 import { OldCopies } from "./old-copies.ts";
@@ -19,7 +19,6 @@ import { whyWaitAfterShutdown } from "./shutdown-wait.ts";
 import { startElsewhere, whyHeld, unverifiedText } from "./start-elsewhere.ts";
 import { isLeftByMove, isOrderly, isStartingUp, stopLimits } from "./stops.ts";
 import { failoverLimits } from "./limits.ts";
-import { sharedLimits } from "@trunkline/ports";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
 import { homeOf, homeTurns, unreadHostOf } from "./home-starts.ts";
 import type { HomeTurn } from "./home-starts.ts";
@@ -229,7 +228,7 @@ export class VmRestarts {
   }
 
   /** Never rejects. The next answer of the target shows whether the start has ended. */
-  async #endStart({ vm, name, target }: VmRestart, signal: AbortSignal): Promise<void> {
+  async #endStart({ vm, name, target, memoryMiB }: VmRestart, signal: AbortSignal): Promise<void> {
     const { world, log } = this.#options;
     if (target === null) return;
     this.#ending.add(vm);
@@ -237,7 +236,7 @@ export class VmRestarts {
     try {
       await world
         .hypervisor(target)
-        .destroy(vm, AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]));
+        .destroy(vm, AbortSignal.any([signal, world.clock.deadline(powerTimeoutMs(memoryMiB))]));
     } catch (error) {
       log.warn(`could not end the start of ${name} on ${target}: ${messageOf(error)}`, { host: target, vm });
     } finally {

@@ -1,9 +1,10 @@
 /** Starts and stops VMs in virtual time through the real service. No VM may run twice. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { Service } from "../index.ts";
 import { silentLog } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { openStore } from "@trunkline/store";
-import { hostName } from "@trunkline/model";
+import { hostName, TrunklineError } from "@trunkline/model";
 import type { VmPowerResult } from "@trunkline/model";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { ClusterSpec, VmSpec } from "@trunkline/simulator";
@@ -16,6 +17,7 @@ interface Stage {
   readonly cluster: SimulatedCluster;
   readonly service: Service;
   readonly clock: VirtualClock;
+  readonly world: World;
   readonly act: (name: string, action: VmPowerResult["action"], host?: string) => Promise<VmPowerResult>;
 }
 
@@ -49,7 +51,7 @@ async function play(vms: readonly VmSpec[], work: (stage: Stage) => Promise<void
     (async () => {
       await service.start();
       try {
-        await work({ cluster, service, clock, act });
+        await work({ cluster, service, clock, world, act });
       } finally {
         await service.stop(AbortSignal.abort());
       }
@@ -161,5 +163,37 @@ it("a stopped VM with snapshots starts on another host, which then has the snaps
     expect(await act("vm1", "start", "h2")).toMatchObject({ host: "h2", power: "running" });
     expect(await service.vms.details(id, never)).toMatchObject({ host: "h2", snapshotCount: 2, isAutostarted: true });
     expect(cluster.host("h1").definitions.has(id)).toBe(false);
+  });
+});
+
+it.each([
+  [75_000, "fulfilled"],
+  [600_000, "rejected"],
+])("a start of %i ms has the time limit of its VM, not that of its request", async (startMs, status) => {
+  await play([vm("vm1", { isStopped: true })], async ({ cluster, service, clock, world }) => {
+    const hypervisor = world.hypervisor(hostName("h1"));
+    const start = hypervisor.start.bind(hypervisor);
+    vi.spyOn(hypervisor, "start").mockImplementation(async (id, signal) => {
+      await clock.sleep(startMs, signal);
+      await start(id, signal);
+    });
+    const request = { action: "start", host: hostName("h1") } as const;
+    const started = service.vms.power(cluster.vm("vm1").id, request, "ann", clock.deadline(60_000));
+    expect(await Promise.allSettled([started])).toMatchObject([{ status }]);
+  });
+});
+
+it.each([
+  [true, "fulfilled"],
+  [false, "rejected"],
+])("the state of the VM decides a start whose answer is lost (it runs: %s)", async (hasStarted, status) => {
+  await play([vm("vm1", { isStopped: true })], async ({ world, act }) => {
+    const hypervisor = world.hypervisor(hostName("h1"));
+    const start = hypervisor.start.bind(hypervisor);
+    vi.spyOn(hypervisor, "start").mockImplementation(async (id, signal) => {
+      if (hasStarted) await start(id, signal);
+      throw new TrunklineError("host.unreachable", "the connection broke");
+    });
+    expect(await Promise.allSettled([act("vm1", "start", "h1")])).toMatchObject([{ status }]);
   });
 });

@@ -5,9 +5,10 @@
  * - A VM starts only if no host runs it and no silent host may run it.
  * - No start or resume gives a disk a second writer.
  * - If a definition moves to another host, it is removed from the old host before the VM starts.
+ * - A start or power-off that has been sent has one time limit, which grows with the VM.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
-import { TrunklineError, commandLine, renamedVm } from "@trunkline/model";
+import { commandLine, powerTimeoutMs, renamedVm, TrunklineError } from "@trunkline/model";
 import { otherRunningCopy } from "@trunkline/scheduler";
 import type {
   DiskMoveRequest,
@@ -68,6 +69,8 @@ export interface VmPowerOptions {
   readonly definitions: Pick<VmDefinitions, "readDefinition">;
   readonly moves: Pick<MovePlane, "request" | "find">;
   readonly placements: PlacementTracker;
+  /** Aborts when the controller stops. */
+  readonly stopSignal: AbortSignal;
   readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
 }
 
@@ -137,7 +140,9 @@ export class VmPower {
     const backup = await this.#backupElsewhere(plan, stranded !== undefined, signal);
     if (backup !== undefined) await defineFromBackup(this.#options, backup, signal);
     else if (plan.definitionFrom !== null) await this.#moveDefinition(plan, plan.definitionFrom, actor, signal);
-    const start = async (): Promise<void> => await world.hypervisor(plan.host).start(vm, signal);
+    const hypervisor = world.hypervisor(plan.host);
+    const start = async (): Promise<void> =>
+      await this.#untilDone(hypervisor, vm, "running", async (limit) => await hypervisor.start(vm, limit), signal);
     await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
     if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
     const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
@@ -254,8 +259,35 @@ export class VmPower {
     else if (action === "reboot") await hypervisor.reboot(vm, signal);
     else if (action === "reset") await resetOn(hypervisor, vm, signal);
     else if (action === "suspend") await suspendOn(hypervisor, vm, signal);
-    else await failover.requestStop(vm, async () => await hypervisor.powerOff(vm, signal));
+    else {
+      const powerOff = async (limit: AbortSignal): Promise<void> => await hypervisor.powerOff(vm, limit);
+      await failover.requestStop(vm, async () => await this.#untilDone(hypervisor, vm, "shutoff", powerOff, signal));
+    }
     return await this.#after({ vm, name, host, action }, host);
+  }
+
+  /**
+   * Gives a start or power-off the time limit of its VM instead of the caller's, because libvirt continues anyway. If the
+   * answer is lost, the VM's state decides.
+   */
+  async #untilDone(
+    hypervisor: Hypervisor,
+    vm: VmId,
+    wanted: "running" | "shutoff",
+    act: (limit: AbortSignal) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, snapshot, stopSignal } = this.#options;
+    signal.throwIfAborted();
+    const memoryMiB = Math.max(0, ...snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.memoryMiB] : [])));
+    try {
+      await act(AbortSignal.any([stopSignal, world.clock.deadline(powerTimeoutMs(memoryMiB))]));
+    } catch (error) {
+      if (stopSignal.aborted || !(error instanceof TrunklineError) || error.code !== "host.unreachable") throw error;
+      const state = await hypervisor.domainState(vm, world.clock.deadline(sharedLimits.hostAnswerMs));
+      const power = state.kind === "present" ? state.power : state.kind === "absent" ? "shutoff" : undefined;
+      if (power !== wanted) throw error;
+    }
   }
 
   async #after(done: Omit<VmPowerResult, "power">, before: HostName): Promise<VmPowerResult> {

@@ -71,7 +71,7 @@ async function start(wanted: string, { on, dryRun, ...options }: StartOptions): 
     }
     const body = { action: "start", ...host } as const;
     const request = async () =>
-      await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("long") });
+      await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("power") });
     printResult(await whenAwake(request), options);
   });
 }
@@ -80,7 +80,7 @@ async function stop(action: keyof typeof stops, wanted: string, { mayVanish, ...
   await withClient(options, { acts: true }, async (opened) => {
     const params = { id: await idOf(opened, wanted) };
     const body = { action, mayVanish };
-    printResult(await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("long") }), options);
+    printResult(await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("power") }), options);
   });
 }
 
