@@ -192,8 +192,6 @@ export interface RegisteredVlans {
   /** The NIC's current address, which the guest may have changed. */
   readonly mac: string;
   readonly vlans: readonly number[];
-  /** The NIC drops the frames of all VLANs, so the guest cannot use one. */
-  readonly dropsTags?: boolean;
 }
 
 /** One reading of a host. Counters only increase while the VM runs on the host. The caller computes rates. */

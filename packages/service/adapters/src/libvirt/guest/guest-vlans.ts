@@ -11,20 +11,15 @@ const limits = {
 
 interface ReceiveFilter {
   readonly "main-mac": string;
-  readonly promiscuous?: boolean;
-  /** Which tagged frames the NIC accepts. `normal`: those of the table. */
-  readonly vlan?: "normal" | "none" | "all";
   readonly "vlan-table"?: readonly number[];
 }
 
+/** An empty list does not prove that the guest receives no tags, because vhost-net bypasses the filter. */
 export async function guestVlansOf(ask: Ask, dom: Dom): Promise<readonly RegisteredVlans[]> {
   const answer = await askMonitor<readonly ReceiveFilter[]>(ask, dom, "query-rx-filter");
-  return (answer.return ?? []).map(
-    ({ "main-mac": mac, "vlan-table": table = [], promiscuous, vlan: mode = "all" }) => ({
-      mac,
-      dropsTags: promiscuous === false && mode !== "all" && table.every((vlan) => vlan === 0),
-      // Linux registers VLAN 0 for every NIC, and VLAN 1 for every port of a bridge.
-      vlans: table.length > limits.vlans ? [] : table.filter((vlan) => vlan > 1),
-    }),
-  );
+  return (answer.return ?? []).map(({ "main-mac": mac, "vlan-table": table = [] }) => ({
+    mac,
+    // Linux registers VLAN 0 for every NIC, and VLAN 1 for every port of a bridge.
+    vlans: table.length > limits.vlans ? [] : table.filter((vlan) => vlan > 1),
+  }));
 }

@@ -1,7 +1,7 @@
 /**
  * Finds out which VLANs a guest tags itself, and tests them and the NIC's MTU between source and target. A migration
  * listens at the NIC's tap device. A plan listens once at the uplink for all its VMs, and shares the results of tests.
- * QEMU adds the VLANs in which the guest is silent. Nobody listens if the NIC drops all tags and no firewall filters it.
+ * QEMU adds the VLANs in which the guest is silent.
  */
 import { carries } from "@trunkline/fabric";
 import { bridgeOfNic, known, pathMtuOf, standardMtu, unknown } from "@trunkline/migration";
@@ -35,8 +35,6 @@ const limits = {
 
 export interface TrafficQuestion extends ProofQuestion {
   readonly isPlanned?: boolean;
-  /** True if a firewall of the target may drop the frames of this NIC, so that the guest's protocols matter. */
-  readonly isFiltered: (mac: string) => Promise<boolean>;
   readonly networkingOf: (host: HostName, signal: AbortSignal) => Promise<NetworkingReading>;
 }
 
@@ -53,7 +51,6 @@ interface HeardNic {
   readonly ends: Ends;
   readonly sent: Counts;
   readonly registered: readonly GuestAddress[];
-  readonly dropsTags: boolean;
 }
 
 interface Shared<Result> {
@@ -82,10 +79,8 @@ export class GuestTrafficTests {
     const asked = await Promise.all(
       nics.map(async (ends) => {
         const filters = await this.#filtersOf(question, ends, signal);
-        const dropsTags = filters.length > 0 && filters.every((filter) => filter.dropsTags === true);
-        const listens = showsTags(ends) && (!dropsTags || (await question.isFiltered(ends[0].nic.mac)));
         const registered = filters.flatMap(({ mac, vlans }) => vlans.map((tag) => ({ mac, tag })));
-        return { ends, registered, listens, dropsTags };
+        return { ends, registered, listens: showsTags(ends) };
       }),
     );
     const test = async (): Promise<readonly GuestTraffic[]> => {
@@ -148,7 +143,7 @@ export class GuestTrafficTests {
 
   async #trafficOf(
     question: TrafficQuestion,
-    { ends, sent, registered, dropsTags }: HeardNic,
+    { ends, sent, registered }: HeardNic,
     signal: AbortSignal,
   ): Promise<GuestTraffic> {
     const [source, target] = ends;
@@ -175,7 +170,6 @@ export class GuestTrafficTests {
       };
     });
     const mayUseUntagged =
-      dropsTags ||
       !sent.known ||
       fullSize?.arrives.known === true ||
       counts.some(({ tag, family }) => tag === 0 && family !== undefined);

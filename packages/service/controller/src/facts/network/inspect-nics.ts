@@ -67,11 +67,9 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
   const ofWitness = async (host: HostName, inTime: AbortSignal): Promise<NetworkingReading> =>
     await networkingOf(world, host, { ...(await reading) }, inTime);
   const paths = readBridgePaths(world, asked, signal);
-  const isFiltered = async (mac: string): Promise<boolean> =>
-    (await paths).some((path) => path.mac === mac && path.sourceFirewall !== undefined);
   const [vlanProofs, traffic, bridgePaths, sourceFilters] = await Promise.all([
     proofs,
-    proofCache.guestTraffic.start({ ...asked, isFiltered, networkingOf: ofWitness }, signal),
+    proofCache.guestTraffic.start({ ...asked, networkingOf: ofWitness }, signal),
     paths,
     readSourceFilters(world, source, asked.vm, signal),
   ]);
