@@ -14,6 +14,8 @@ export const sharedLimits = {
   hostsAskedAtOnce: 64,
   /** Timeout for reading the state of a VM from a host. */
   hostAnswerMs: 5_000,
+  /** Time after its period in which a measurement of the dirty rate must end. Large VMs need many seconds. */
+  dirtyRateLateMs: 45_000,
   /** Timeout of a command on a host, such as qemu-img info. */
   shellMs: 10_000,
   /**

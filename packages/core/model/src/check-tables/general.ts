@@ -263,6 +263,7 @@ export const generalTables = {
       warn("`--mode auto` will slow the guest down or miss the `--deadline`, or post-copy is used"),
       warn("the copy does not end in the requested mode", "a higher `--rate`, `--mode auto`"),
       unknown("the copy may not end in the requested mode", "the same"),
+      unknown("the dirty rate could not be measured, and a busy guest would have to be slowed down", "try again"),
     ],
     transport: [
       block(

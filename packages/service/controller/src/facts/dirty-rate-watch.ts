@@ -83,7 +83,7 @@ export class DirtyRateWatch {
 
   async #measure(host: HostName, vm: VmId, overMs: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
-    const bounded = AbortSignal.any([signal, clock.deadline(overMs + sharedLimits.questionMs)]);
+    const bounded = AbortSignal.any([signal, clock.deadline(overMs + sharedLimits.dirtyRateLateMs)]);
     try {
       const sample = await this.#world.hypervisor(host).measureDirtyRate(vm, overMs, bounded);
       if (sample === undefined) return;

@@ -45,6 +45,7 @@ import { foreignMoves } from "./managed/foreign-moves.ts";
 import type { JudgedManagedMove } from "./managed/judge-managed.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import { withSlots } from "./with-slots.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */
@@ -462,9 +463,11 @@ export class MoveQueue {
           running.request = judged.request;
           running.predicted = judged.predicted;
           running.hasBegun = true;
-          void judged.refined?.then(({ predicted }) => {
-            running.predicted = predicted;
-          });
+          // Without the late measurement, the first prediction stays.
+          if (judged.refined !== undefined)
+            void tryRead(judged.refined).then((refined) => {
+              if (refined.known) running.predicted = refined.value.predicted;
+            });
           const user = linkUserOf(judged.request, judged.network.links);
           rates.begin(user, judged.request.plan?.rateBps, judged.facts.fabric);
           if (running.maxRateBps !== undefined) rates.bound(linkUserOf(judged.request, []), running.maxRateBps);

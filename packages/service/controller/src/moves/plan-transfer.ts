@@ -169,7 +169,15 @@ export async function planTransfer(
       (isCandidate && predict({ ...input, dirtied: withWorstLong(first) }).verdict === "converges"));
   const dirtied =
     firstSample === undefined || isEnough ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
-  if (dirtied.length === 0) return choose(dirtied);
+  if (dirtied.length === 0) {
+    const assumed = choose(dirtied);
+    const hasFailed = firstSample !== undefined && !isCandidate && assumed.check.severity === "pass";
+    const isEverySpeedFine =
+      predict({ ...input, dirtied: [fastestWrites(facts.vm.memoryMiB)] }).verdict === "converges";
+    if (!hasFailed || isEverySpeedFine) return assumed;
+    const message = `it is unknown whether the copy finishes without slowing down the guest, because ${request.source} did not measure how fast the guest changes its memory`;
+    return { ...assumed, check: { ...assumed.check, severity: "unknown", message } };
+  }
   return {
     ...choose(dirtied),
     predictWith: (share) => choose(dirtied.map((sample) => ({ ...sample, bytes: sample.bytes * share }))).predicted,

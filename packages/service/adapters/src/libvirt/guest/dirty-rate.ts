@@ -11,6 +11,7 @@
 import { dirtyRateStatus, numberParam, statsGroups } from "@trunkline/libvirt";
 import type { Dom } from "@trunkline/libvirt";
 import type { DirtySample } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
 import { systemClock } from "../../system/system-clock.ts";
 import { askMonitor } from "../monitor.ts";
 import type { Ask } from "../monitor.ts";
@@ -19,6 +20,8 @@ const limits = {
   dirtyRateSecondsMax: 30,
   dirtyRatePolls: 80,
   dirtyRatePollMs: 25,
+  /** Interval of the polls after the first ones. */
+  latePollMs: 250,
 } as const;
 
 export async function measureDirtyRate(
@@ -40,11 +43,13 @@ export async function measureDirtyRate(
   await systemClock.sleep(seconds * 1000, signal);
   const after = await ask("domainGetInfo", { dom });
   const cpuShare = cpuShareOf(after.cpuTimeNs - before.cpuTimeNs, after.vcpus, systemClock.nowMs() - beganMs);
-  for (let attempt = 0; attempt < limits.dirtyRatePolls; attempt += 1) {
+  // QEMU needed up to 18 s to compare the samples of 512 GiB.
+  const endMs = systemClock.nowMs() + sharedLimits.dirtyRateLateMs;
+  for (let attempt = 0; systemClock.nowMs() < endMs; attempt += 1) {
     const rate = await measuredRate(ask, dom);
     // QEMU rounds down to whole MiB/s, so add the average rounding error.
     if (rate !== undefined) return { overMs: seconds * 1000, bytes: (rate + 0.5) * seconds * bytesPerMiB, cpuShare };
-    await systemClock.sleep(limits.dirtyRatePollMs, signal);
+    await systemClock.sleep(attempt < limits.dirtyRatePolls ? limits.dirtyRatePollMs : limits.latePollMs, signal);
   }
   return undefined;
 }
