@@ -44,6 +44,8 @@ export interface LastSeenVm extends VmSummary {
   readonly crashes?: readonly string[] | undefined;
   /** The host has returned without the VM's definition, for example after a new installation. */
   readonly isMissing?: boolean | undefined;
+  /** The VM ran on this host when the host fell silent, and then appeared on another one. It may run on both. */
+  readonly earlierHost?: HostName | undefined;
   /** The VM ran twice, and Trunkline ended the stale copy on this host. */
   readonly endedCopy?: { readonly host: HostName; readonly at: string } | undefined;
 }

@@ -7,7 +7,10 @@ import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { mayRestartAfterCrash } from "./stops.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 
-export interface CrashedVmsOptions extends Pick<FailoverOptions, "world" | "store" | "intents" | "config"> {
+export interface CrashedVmsOptions extends Pick<
+  FailoverOptions,
+  "world" | "store" | "intents" | "config" | "snapshot"
+> {
   readonly seen: LastSeenTracker;
   readonly restarts: Pick<VmRestarts, "beginAfterCrash">;
   /** Hosts that may have booted since the controller last followed them. */
@@ -23,6 +26,9 @@ export async function restartCrashedVms(options: CrashedVmsOptions): Promise<voi
     const isServiced = intents.stateOf(host).holds.some(({ kind }) => kind === "maintenance");
     const isKnown = world.inventory.hosts.some(({ name }) => name === host);
     if (isQueued || isServiced || !isKnown || failing.has(host) || otherManager(vm, world.inventory) !== undefined)
+      continue;
+    // A restart would take a paused second copy for the VM.
+    if (options.snapshot().vms.some((copy) => copy.id === id && copy.power === "paused" && copy.reason === "user"))
       continue;
     if (await mayHaveNewerDisks(store.journal, id))
       await seen.change(id, { stop: stop && { ...stop, cause: "unknown" } });

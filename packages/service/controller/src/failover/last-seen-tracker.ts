@@ -1,7 +1,7 @@
 /** Stores where each VM was last observed, because the controller may start after a host has failed. */
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { Definitions } from "@trunkline/ports";
-import { areAsKnown, areAsListed, seenSince } from "./last-seen.ts";
+import { areAsKnown, areAsListed, seenSince, withoutEarlierHosts } from "./last-seen.ts";
 import { afterHostWentDown, msBetween, ran, settledStops } from "./stops.ts";
 import type { HeardEnd, StopFacts } from "./stops.ts";
 
@@ -72,6 +72,8 @@ export class LastSeenTracker {
   async hostWentDown(host: HostName): Promise<void> {
     const changed = afterHostWentDown(this.on(host));
     if (changed.length > 0) await this.put(changed);
+    for (const { id, earlierHost } of this.all())
+      if (earlierHost === host) await this.change(id, { earlierHost: undefined });
   }
 
   async note(snapshot: Snapshot, failing: ReadonlySet<HostName>, between: ReadonlySet<VmId>): Promise<void> {
@@ -83,6 +85,8 @@ export class LastSeenTracker {
       if (changed.length > 0) await this.#putStops(changed);
       if (gone.length > 0) await this.#remove(gone);
     }
+    const explained = withoutEarlierHosts(this.all(), snapshot);
+    if (explained.length > 0) await this.put(explained);
     for (const { name, reach } of snapshot.hosts)
       if (reach.kind === "unreachable") this.#returning.add(name);
       else if (reach.kind === "up" && !failing.has(name) && this.#returning.delete(name)) this.#version += 1;

@@ -63,7 +63,12 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
       if (ended !== undefined && ended !== before) changed.push(ended);
       if (ended !== undefined) continue;
     }
-    if (before === undefined || !isCurrent(before, copy)) changed.push(seenOf(copy, before, ends.get(id)));
+    if (before !== undefined && isCurrent(before, copy)) continue;
+    const mayRunOn =
+      before !== undefined && ran(before) && !up.has(before.host) && !between.has(id) ? before.host : undefined;
+    const earlierHost = before?.earlierHost ?? mayRunOn;
+    const seen = seenOf(copy, before, ends.get(id));
+    changed.push(earlierHost === undefined || earlierHost === copy.host ? seen : { ...seen, earlierHost });
   }
   const gone: VmId[] = [];
   for (const [id, vm] of known) {
@@ -84,6 +89,17 @@ function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined, at: string):
   const unheard = { ...before, power: "shutoff", reason: "other", stop } as const;
   const after = !ran(before) ? before : end?.host === host ? stoppedBy(before, end) : unheard;
   return after.stop === undefined ? undefined : after;
+}
+
+/** Returns the records whose earlier host answers again, and no longer runs the VM. */
+export function withoutEarlierHosts(records: readonly LastSeenVm[], { hosts, vms }: Snapshot): readonly LastSeenVm[] {
+  return records.flatMap((record) => {
+    const { id, earlierHost } = record;
+    if (earlierHost === undefined) return [];
+    const isSilent = hosts.some(({ name, reach }) => name === earlierHost && reach.kind !== "up");
+    const mayRun = isSilent || vms.some((vm) => vm.id === id && vm.host === earlierHost && ran(vm));
+    return mayRun ? [] : [{ ...record, earlierHost: undefined }];
+  });
 }
 
 export const areAsKnown = (vms: readonly VmObservation[], known: ReadonlyMap<VmId, LastSeenVm>): boolean =>
@@ -111,8 +127,13 @@ function copyThatCounts(
   if (running.length > 0) return running.find(atHome) ?? running[0];
   if (isOpen && before !== undefined && shouldRun(before)) return undefined;
   const paused = copies.find(({ power, reason }) => power === "paused" && reason !== "migration");
+  // A second copy that somebody has paused does not replace the one that has crashed.
+  const home = copies.find(atHome);
+  const hasCrashed =
+    before !== undefined && (ran(before) ? home?.reason === "crashed" : before.stop?.cause === "crash");
+  if (hasCrashed && home !== undefined && paused?.reason === "user") return home;
   // The VM may have migrated to a host that failed right afterwards. Definitions on other hosts are older.
-  return paused ?? copies.find(atHome) ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
+  return paused ?? home ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
 }
 
 /** True if the VM is expected to run after a boot of its host. */

@@ -143,9 +143,9 @@ export function afterHostWentDown(own: readonly LastSeenVm[]): readonly LastSeen
   return own.filter(isOrderly).map((vm) => ({ ...vm, stop: { ...vm.stop, cause: lost.has(vm) ? "host" : "unknown" } }));
 }
 
-/** True if automatic failover restarts the VM after its last crash. */
-export const mayRestartAfterCrash = ({ stop, host, crashes = [] }: LastSeenVm): boolean =>
-  stop?.cause === "crash" && stop.host === host && crashes.length <= stopLimits.crashRestarts;
+/** True if automatic failover restarts the VM after its last crash. A transient VM is left to the program that created it. */
+export const mayRestartAfterCrash = ({ stop, host, persistent, crashes = [] }: LastSeenVm): boolean =>
+  persistent && stop?.cause === "crash" && stop.host === host && crashes.length <= stopLimits.crashRestarts;
 
 export const isOrderly = (vm: LastSeenVm): vm is LastSeenVm & { readonly stop: VmStop } => vm.stop?.cause === "orderly";
 

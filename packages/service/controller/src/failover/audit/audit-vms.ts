@@ -78,7 +78,8 @@ function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly Do
     const [first, second] = active;
     if (first === undefined || second === undefined || isMigrating) return [];
     const hosts = active.map(({ host }) => host);
-    const recorded = records.find(({ id }) => id === vm)?.host;
+    const record = records.find(({ id }) => id === vm);
+    const recorded = record?.earlierHost ?? record?.host;
     const pausedOn = active.flatMap(({ host, power }) => (power === "paused" ? [host] : []));
     return [{ vm, name: first.name, hosts, pausedOn, firstHost: hosts.find((host) => host === recorded) }];
   });
@@ -92,7 +93,11 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
   return records.flatMap((record): readonly DownVm[] => {
     const { id: vm, name, host } = record;
     const reach = reaches.get(host);
-    const active = copies.get(vm) ?? [];
+    const all = copies.get(vm) ?? [];
+    const crashedOn = record.stop?.cause === "crash" ? record.stop.host : undefined;
+    const second =
+      crashedOn && all.find((copy) => copy.host !== host && copy.power === "paused" && copy.reason === "user");
+    const active = all.filter((copy) => copy !== second);
     if (reach === undefined || active.some((copy) => mayWrite(copy) || copy.power === "crashed")) return [];
     // Both copies of a migration are paused during its switchover.
     const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
@@ -100,9 +105,18 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     const isAwaited = waiting.has(vm) || (reach.kind === "up" && returning.has(host) && !moving.has(vm));
     const found = causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited });
     if (found === undefined) return [];
-    const place = found.cause === "migration" ? (active[0]?.host ?? host) : host;
+    const place = found.cause === "migration" ? (active[0]?.host ?? host) : (crashedOn ?? host);
+    const paused = second === undefined ? {} : { pausedOn: second.host };
     return [
-      { vm, name, host: place, ...found, isMissing: record.isMissing === true, crashes: record.crashes?.length ?? 0 },
+      {
+        vm,
+        name,
+        host: place,
+        ...found,
+        ...paused,
+        isMissing: record.isMissing === true,
+        crashes: record.crashes?.length ?? 0,
+      },
     ];
   });
 }

@@ -186,3 +186,63 @@ it("the stale copy of a restarted VM is ended, and an alarm says so until a user
     expect(await alarmLines({ service })).toEqual([]);
   });
 });
+
+it.each([
+  ["falls silent before", true],
+  ["answers when", false],
+])("the advice names the original, whose host %s the second copy starts", async (_, isSilent) => {
+  await phasesOf(
+    async (played) => {
+      const { cluster } = played;
+      if (isSilent) cluster.killDaemon("h1");
+      await wait(played, 20);
+      cluster.outsider.startOldDefinition("web1", "h2");
+      await wait(played, 20);
+      if (isSilent) cluster.startDaemon("h1");
+      await wait(played, 40);
+      const why = expect.stringContaining("It ran on h1 first. Pause the copy on h2") as string;
+      expect(await vmAlarms(played)).toMatchObject([{ kind: "vm-runs-twice", why }]);
+      cluster.outsider.destroy("web1", "h2");
+      await wait(played, 4);
+    },
+    { automation: "manual" },
+  );
+});
+
+it.each(["automatic", "manual"] as const)(
+  "with failover %s, a paused second copy does not hide the crash of the first",
+  async (automation) => {
+    await phasesOf(
+      async (played) => {
+        const { cluster } = played;
+        cluster.outsider.startOldDefinition("web1", "h2");
+        await wait(played, 4);
+        await cluster.connect("virsh").world.hypervisor(hostName("h2")).suspend?.(cluster.vm("web1").id, never);
+        await wait(played, 4);
+        cluster.outsider.killQemu("web1", "h1");
+        await wait(played, 60);
+        const why = expect.stringContaining("Another copy is paused on h2") as string;
+        expect(await vmAlarms(played)).toMatchObject([{ kind: "vm-crashed", severity: "critical", why }]);
+        cluster.outsider.destroy("web1", "h2");
+        await wait(played, 60);
+        expect(cluster.runningOn("web1")).toEqual(automation === "automatic" ? ["h1"] : []);
+      },
+      { automation },
+    );
+  },
+);
+
+it.each([
+  [true, ["h1"]],
+  [false, []],
+])("a killed VM is restarted only if it has a stored definition (%s)", async (persistent, hosts) => {
+  await phasesOf(
+    async (played) => {
+      played.cluster.outsider.killQemu("web1", "h1");
+      await wait(played, 60);
+      expect(played.cluster.runningOn("web1")).toEqual(hosts);
+      expect(await alarmLines(played)).toEqual([`${persistent ? "warning" : "critical"} vm-crashed web1`]);
+    },
+    { automation: "automatic", vms: [{ ...web1, persistent }] },
+  );
+});

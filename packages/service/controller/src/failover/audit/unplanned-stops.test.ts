@@ -13,7 +13,6 @@ const quickBoot = { hostOf: () => ({ bootMs: 15_000 }) };
 it.each([
   ["SIGKILL", true],
   ["SIGTERM", true],
-  ["SIGKILL", false],
 ] as const)("after %s, a VM (persistent: %s) restarts three times, then stays off", async (signal, persistent) => {
   await phasesOf(
     async (played) => {
