@@ -147,7 +147,10 @@ const topology = {
       cable(host, "eno1", "management"),
       cable(host, "eno2", "migration", { capacityBps: 1e9 }),
     ]),
-    cable("near", "eno1", "management"),
-    cable("far", "eno1", "management", { latencyMs: 15 }),
+    ...administrators.map((device) => ({
+      a: { device, port: "eno1" },
+      b: { device: "sw", port: device, access: "management" },
+      ...(device === "far" && { latencyMs: 15 }),
+    })),
   ],
 };
