@@ -19,6 +19,12 @@ const BLANK = Buffer.alloc(RECORD_BYTES);
 const CRC_TABLE = buildCrcTable();
 
 export function readDiskRecords(file: string): DiskRecords {
+  const records = scanRecords(file);
+  // A running guest may write past the end of one read before the next one. Only a real gap is still there afterwards.
+  return records.firstGap === null ? records : scanRecords(file);
+}
+
+function scanRecords(file: string): DiskRecords {
   const scan = new RecordScan();
   const buffer = Buffer.alloc(RECORDS_PER_READ * RECORD_BYTES);
   const descriptor = openSync(file, "r");
