@@ -14,11 +14,17 @@ export interface PageClient extends Pick<Client, "followEvents"> {
   ) => Promise<AnswerOf<Id>>;
 }
 
+/** True for a start or a power-off, whose time limit is the controller's. */
+function growsWithVm(input: unknown): boolean {
+  const { action } = (input as InputOf<"vms.power">).body;
+  return action === "start" || action === "power-off";
+}
+
 export function timedClient(client: Client, usualMs: number = limits.requestTimeoutMs): PageClient {
   return {
     followEvents: client.followEvents,
     call: async (id, input, { signal, idempotencyKey } = {}) => {
-      const timeoutMs = id === "vms.power" ? longestPowerActionMs : usualMs;
+      const timeoutMs = id === "vms.power" && growsWithVm(input) ? longestPowerActionMs : usualMs;
       const timeout = new AbortController();
       const late = new TrunklineError("service.timeout", `the server did not answer within ${timeoutMs / 1_000} s`);
       const timer = setTimeout(() => timeout.abort(late), timeoutMs);

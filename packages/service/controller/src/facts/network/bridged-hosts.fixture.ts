@@ -47,13 +47,18 @@ export class BridgedHosts {
       execFileSync("ip", ["netns", "add", name]);
       onTestFinished(() => void execFileSync("ip", ["netns", "delete", name]));
     }
-    const cable = (port: string, machine: string): string =>
-      `ip link add name ${port} up master br0 type veth peer name eth0 netns ${namespaceOf(machine)};`;
+    const cable = (port: string, machine: string, options = ""): string =>
+      `ip link add name ${port} ${options} up master br0 type veth peer name eth0 netns ${namespaceOf(machine)};`;
     const bridge = "ip link add br0 up type bridge mcast_snooping 0;";
     on("sw", bridge + [...hosts, "client"].map((machine) => cable(machine, machine)).join(""));
-    for (const host of hosts) on(host, `${bridge} ip link set eth0 up master br0`);
+    // No device may change its address after it has sent a frame, because the switch would remember the former one.
+    for (const host of hosts)
+      on(
+        host,
+        `${bridge} ip link set br0 address "$(cat /sys/class/net/eth0/address)"; ip link set eth0 up master br0`,
+      );
     on("h1", cable("vnet0", "guest"));
-    on("h2", `${cable("vnet7", "twin")} ip link set vnet7 address fe${guestMac.slice(2)}`);
+    on("h2", cable("vnet7", "twin", `address fe${guestMac.slice(2)}`));
     on("guest", `ip link set eth0 address ${guestMac} up`);
     for (const [at, machine] of ["client", "twin"].entries())
       on(
