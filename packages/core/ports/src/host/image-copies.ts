@@ -31,7 +31,7 @@ export interface ImageCopyPart {
 
 export type ImageCopyOrder = {
   readonly id: string;
-  /** The host ends the copy if nobody asks for its state for this time. Absent: never. */
+  /** The host ends the copy after this time without a status request. Default: no limit. */
   readonly leaseMs?: number;
 } & (LocalCopy | Sending | Receiving | Holding);
 

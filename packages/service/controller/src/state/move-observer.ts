@@ -3,7 +3,7 @@ import type { TransferProgress } from "@trunkline/ports";
 import type { DiskCopy, DiskLeftover } from "@trunkline/model";
 
 export interface LeftFile extends Omit<DiskLeftover, "image" | "leftAt"> {
-  /** The file before it was copied, so that a later change is noticed. Absent: as it is now. */
+  /** State of the file before the copy, used to detect later changes. Default: its current state. */
   readonly asCopied?: DiskCopy["sourceFile"];
 }
 
