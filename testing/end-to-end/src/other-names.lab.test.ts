@@ -109,10 +109,8 @@ describe.runIf(process.getuid?.() === 0)("a host with other names", { timeout: 6
       expect(await namesOf("kvm2", "app1")).toEqual([fast, "br-lan"]);
       await untilPrinted("vm definition app1", fast);
 
-      const back = "app1 --to kvm1 --network br-lan=br-vm --storage vda=/srv/vms";
-      expect(blocksOf(await migrate(back))).toMatchObject([{ rule: "disk-copy" }]);
-      await removeLeftover("/srv/vms/app1.qcow2");
-      await expectMoved(back);
+      // The copy replaces the VM's own unchanged leftover.
+      await expectMoved("app1 --to kvm1 --network br-lan=br-vm --storage vda=/srv/vms");
       await session.echoed();
     } finally {
       session.close();
