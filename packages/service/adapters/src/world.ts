@@ -205,7 +205,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       ...(physical?.evpn() ?? []),
     ],
     probes: () => inventory.probes.map(echoProbe),
-    vantagePoints: () => vantagePointsOf(inventory.hosts, prefixOf),
+    vantagePoints: () => vantagePointsOf(inventory.hosts, prefixOf, shellFor),
     ...shellPorts(shellOf),
     software: (name) => shellSoftware(find(name), shellOf(name)),
     power: (name) => remembered(controls, name, () => powerControls(find(name), accounts, accessOf(name))),

@@ -1,8 +1,8 @@
-import type { ChildProcess } from "node:child_process";
 import { performance } from "node:perf_hooks";
 import type { AddressFigures, AddressWatch } from "@trunkline/ports";
+import type { LineListener } from "../shell/host-shell.ts";
 import { asRoot, lacksPermission } from "../shell/privileges.ts";
-import { linesOf, spawnWith } from "../system/spawn-with.ts";
+import type { FollowCommand } from "./follow-command.ts";
 
 const limits = {
   /**
@@ -14,12 +14,9 @@ const limits = {
 } as const;
 
 export class PingProcess implements AddressWatch {
-  readonly #prefix: readonly string[];
-  readonly #address: string;
   readonly #isOurs: () => Promise<boolean>;
-  #child: ChildProcess | undefined;
-  #ended: Promise<void> = Promise.resolve();
-  #isStopped = false;
+  readonly #stopped = new AbortController();
+  readonly #ended: Promise<void>;
   #isProven: boolean | undefined;
   #answers = 0;
   #longestMs = 0;
@@ -27,11 +24,9 @@ export class PingProcess implements AddressWatch {
   #lastAt: string | null = null;
   readonly #waiting = new Set<() => void>();
 
-  constructor(prefix: readonly string[], address: string, isOurs: () => Promise<boolean>) {
-    this.#prefix = prefix;
-    this.#address = address;
+  constructor(follow: FollowCommand, address: string, isOurs: () => Promise<boolean>) {
     this.#isOurs = isOurs;
-    this.#start(false);
+    this.#ended = this.#run(follow, address);
   }
 
   figures(): AddressFigures {
@@ -57,11 +52,7 @@ export class PingProcess implements AddressWatch {
 
   async stop(): Promise<void> {
     this.#longestMs = this.#silenceMs();
-    this.#isStopped = true;
-    this.#child?.kill("SIGTERM");
-    // Closing the pipe ends `ping` even if only the prefix command was killed.
-    this.#child?.stdout?.destroy();
-    this.#child?.stderr?.destroy();
+    this.#stopped.abort();
     await this.#ended;
   }
 
@@ -69,35 +60,25 @@ export class PingProcess implements AddressWatch {
    * -O prints a line for each packet, so `ping` ends by SIGPIPE when its reader is gone, even on a remote host. -w
    * limits the duration in any case.
    */
-  #start(isAsRoot: boolean): void {
-    const startedMs = performance.now();
+  async #run(follow: FollowCommand, address: string): Promise<void> {
+    const { signal } = this.#stopped;
     const pace = ["-i", String(intervalMs / 1_000), "-w", String(limits.pingS)];
-    const ping = ["env", "LC_ALL=C", "ping", "-n", "-O", ...pace, this.#address];
-    const command = isAsRoot ? asRoot(ping) : ping;
-    const child = spawnWith(this.#prefix, command, { stdio: ["ignore", "pipe", "pipe"] });
-    this.#child = child;
-    let isDenied = false;
-    linesOf(child.stderr).on("line", (line) => {
-      isDenied ||= lacksPermission(line);
-    });
-    child.once("close", () => {
-      const isEarly = performance.now() - startedMs <= limits.pingRestartMs;
-      if (this.#isStopped) return;
-      if (isDenied && !isAsRoot) this.#start(true);
-      // Restarts `ping` after its normal end or a lost connection, but not if it failed immediately.
-      else if (!isEarly) this.#start(isAsRoot);
-    });
-    linesOf(child.stdout).on("line", (line) => {
-      if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#onReply();
-    });
-    this.#ended = new Promise((resolve) => {
-      child.once("error", () => resolve());
-      child.once("exit", () => resolve());
-    });
+    const ping = ["env", "LC_ALL=C", "ping", "-n", "-O", ...pace, address];
+    const seen = { isDenied: false };
+    const onLine: LineListener = (stream, line) => {
+      if (stream === "stderr") seen.isDenied ||= lacksPermission(line);
+      else if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#onReply();
+    };
+    while (!signal.aborted) {
+      const [startedMs, isAsRoot] = [performance.now(), seen.isDenied];
+      await follow(isAsRoot ? asRoot(ping) : ping, onLine, signal).catch(() => undefined);
+      // Restarts `ping` with sudo, after its normal end or a lost connection, but not if it failed immediately.
+      if (isAsRoot === seen.isDenied && performance.now() - startedMs <= limits.pingRestartMs) return;
+    }
   }
 
   #onReply(): void {
-    if (this.#isStopped) return;
+    if (this.#stopped.signal.aborted) return;
     if (this.#isProven === undefined) {
       this.#isProven = false;
       void this.#isOurs().then((isOurs) => {
@@ -112,7 +93,7 @@ export class PingProcess implements AddressWatch {
   }
 
   #silenceMs(): number {
-    if (this.#lastMs === undefined || this.#isStopped) return this.#longestMs;
+    if (this.#lastMs === undefined || this.#stopped.signal.aborted) return this.#longestMs;
     return Math.max(this.#longestMs, performance.now() - this.#lastMs - intervalMs);
   }
 }

@@ -3,17 +3,18 @@ import type { InventoryHost, HostName } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VantagePoint, Neighbour } from "@trunkline/ports";
 import { z } from "zod";
+import type { HostShell } from "../shell/host-shell.ts";
 import { commandShell } from "../system/command-shell.ts";
+import { followCommand } from "./follow-command.ts";
 import { PingProcess } from "./ping-process.ts";
 
 const tableSchema = z.array(z.object({ dst: z.string(), lladdr: z.string().optional() }));
 const routeSchema = z.array(z.object({ type: z.string().optional() }));
 
-function pingingPoint(host: HostName | null, prefix: readonly string[]): VantagePoint {
-  const shell = commandShell(host ?? "this machine", prefix);
+function pingingPoint(host: HostName | null, prefix: readonly string[], shell: HostShell): VantagePoint {
   const answerOf = async (command: readonly string[], signal: AbortSignal): Promise<unknown> => {
     try {
-      const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
+      const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal, onlyReads: true });
       // The login may print text first. Some releases of iproute2 print nothing if there are no entries.
       return JSON.parse(/\[\s*\{.*\]/s.exec(stdout)?.[0] ?? "[]");
     } catch {
@@ -41,21 +42,26 @@ function pingingPoint(host: HostName | null, prefix: readonly string[]): Vantage
     neighbours: async (macs, signal) => (await tableOf(signal)).filter(({ mac }) => macs.includes(mac)),
     // Link-local addresses derived from the MAC address need no check.
     ask: (address, mac) =>
-      new PingProcess(prefix, address, async () => address.includes("%") || (await isOf(address, mac))),
+      new PingProcess(
+        followCommand(prefix, shell),
+        address,
+        async () => address.includes("%") || (await isOf(address, mac)),
+      ),
   };
 }
 
 export function vantagePointsOf(
   hosts: readonly InventoryHost[],
   prefixOf: (host: InventoryHost) => readonly string[] | undefined,
+  shellOf: (host: InventoryHost) => HostShell | undefined,
 ): readonly VantagePoint[] {
   const names = [hostname(), "localhost", ...localAddresses()];
   const here = hosts.find((host) => isThisMachine(host, prefixOf(host), names));
   const others = hosts.flatMap((host) => {
-    const prefix = host === here ? undefined : prefixOf(host);
-    return prefix === undefined ? [] : [pingingPoint(host.name, prefix)];
+    const [prefix, shell] = host === here ? [] : [prefixOf(host), shellOf(host)];
+    return prefix === undefined || shell === undefined ? [] : [pingingPoint(host.name, prefix, shell)];
   });
-  return [pingingPoint(here?.name ?? null, []), ...others];
+  return [pingingPoint(here?.name ?? null, [], commandShell("this machine", [])), ...others];
 }
 
 /**

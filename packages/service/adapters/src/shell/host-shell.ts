@@ -6,7 +6,15 @@
  */
 export interface HostShell {
   run(command: readonly string[], options: ShellOptions): Promise<ShellResult>;
+  /**
+   * Runs a command that prints a short line at least every second, until it ends or the signal aborts. All such commands
+   * share one ssh session.
+   * @returns false if the host offers no such session. The command has then not run.
+   */
+  follow?(command: readonly string[], onLine: LineListener, signal: AbortSignal): Promise<boolean>;
 }
+
+export type LineListener = (stream: "stdout" | "stderr", line: string) => void;
 
 export interface ShellOptions {
   readonly timeoutMs: number;

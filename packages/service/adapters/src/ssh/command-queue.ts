@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import { deferred, unlessAborted } from "@trunkline/ports";
 import type { Deferred } from "@trunkline/ports";
 import { adapterLimits } from "../limits.ts";
-import type { ShellOptions, ShellResult } from "../shell/host-shell.ts";
+import type { LineListener, ShellOptions, ShellResult } from "../shell/host-shell.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { sshLimits } from "./limits.ts";
 import { ParallelShell } from "./parallel-shell.ts";
@@ -66,6 +66,19 @@ export class CommandQueue {
       waiting.callers -= 1;
       if (waiting.callers === 0 && isWaiting()) this.#waiting.delete(key);
     }
+  }
+
+  /** See `HostShell.follow`. */
+  async follow(
+    command: readonly string[],
+    before: readonly string[],
+    onLine: LineListener,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const parallel = await unlessAborted(this.#parallelShell(), signal);
+    signal.throwIfAborted();
+    await parallel?.follow(command, before, onLine, signal);
+    return parallel !== undefined;
   }
 
   readonly #dispatch = (): void => {

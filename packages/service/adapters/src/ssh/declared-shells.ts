@@ -76,6 +76,7 @@ function declared(host: HostName, command: readonly string[]): DeclaredShell {
           return await plain.run(words, options);
         }
       },
+      follow: async (...args) => allowsShell && (await shared.follow?.(...args)) === true,
     },
     prefix: () => (connection.isShared ? [...connection.prefix, ...ssh.before] : command),
     close: async () => await connection.close(),

@@ -22,5 +22,9 @@ export function sshShell(host: string, connection: SshConnection, before: readon
         });
       }
     },
+    follow: async (command, onLine, signal) => {
+      await connection.open(signal);
+      return await connection.commands.follow(command, before, onLine, signal);
+    },
   };
 }
