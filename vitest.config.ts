@@ -19,7 +19,7 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "unit",
-          setupFiles: "tools/repo-checks/seeded-properties.ts",
+          setupFiles: ["tools/repo-checks/seeded-properties.ts", "tools/repo-checks/fail-on-defects.ts"],
           // All test files of a worker share the loaded modules, because loading them for each file takes twice as long
           // as the tests. Therefore tests must restore module state, environment variables and the clock.
           isolate: false,
@@ -52,6 +52,7 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "lab",
+          setupFiles: "tools/repo-checks/fail-on-defects.ts",
           include: ["{packages/*,libraries,testing}/*/src/**/*.lab.test.ts"],
           // Each file builds its own hosts. On two processors, two files at the same time can cause timeouts.
           maxWorkers: 1,

@@ -164,7 +164,7 @@ export const errorTable = {
   },
   "vm.in-doubt": {
     meaning:
-      "The VM may still run on a host that does not answer. It was not started or resumed, because it could run twice.",
+      "The VM may still run on a host that does not answer, or has run on another host. It was not started or resumed, because this could damage its disks.",
     hint: "Repair the host; or make sure that it stays off, and remove it from the inventory file or with: trunkline host remove HOST",
   },
   "vm.no-place": {
@@ -543,6 +543,13 @@ export class TrunklineError extends Error {
 
   toJSON(): { code: ErrorCode; message: string; hint: string; details: ErrorDetails } {
     return { code: this.code, message: this.message, hint: this.hint, details: this.details };
+  }
+}
+
+/** An error of Trunkline's own code while it read a fact. Only the work that needs this fact fails. */
+export class ReadingDefect extends TrunklineError {
+  constructor(cause: Error) {
+    super("internal.defect", `a fact could not be read because of an internal error: ${cause.message}`, { cause });
   }
 }
 

@@ -18,6 +18,7 @@ if (args[0] === "__complete") {
   // A pending address lookup cannot be aborted and would keep the process alive.
   process.stdout.write(answer, () => process.exit());
 } else {
-  const { runProgram } = await import("./run-program.ts");
+  const { runProgram, surviveReadingDefects } = await import("./run-program.ts");
+  surviveReadingDefects();
   process.exitCode = await runProgram(args);
 }

@@ -1,10 +1,18 @@
 import { CommanderError } from "commander";
 import type { Command } from "commander";
-import { TrunklineError } from "@trunkline/model";
+import { ReadingDefect, TrunklineError } from "@trunkline/model";
 import { protectCommand } from "./command-line.ts";
 import { exitCode, printError } from "./output/print.ts";
 import { groupsIn, outlinedProgram, programOf } from "./program.ts";
 import { commandName, inTermsOf } from "./usage-error.ts";
+
+/** A defect while work in the background reads a fact is logged, and ends neither a migration nor a controller. */
+export function surviveReadingDefects(): void {
+  process.on("unhandledRejection", (error) => {
+    if (!(error instanceof ReadingDefect)) throw error;
+    process.emitWarning(error);
+  });
+}
 
 export async function runProgram(args: readonly string[]): Promise<number> {
   const json = args.includes("--json");

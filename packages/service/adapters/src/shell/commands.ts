@@ -1,5 +1,5 @@
 /** Builds commands that work with GNU tools and with BusyBox, and interprets their results. */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError, hintOf, messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
@@ -69,7 +69,7 @@ export async function askShell<Found>(
     const answer = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
     return knownOr(read(answer), answer);
   } catch (error) {
-    return unknown(messageOf(error));
+    return unknown(whyUnknown(error));
   }
 }
 
@@ -82,7 +82,7 @@ export async function unknownOnError<Found>(query: () => Promise<Known<Found>>):
   try {
     return await query();
   } catch (error) {
-    return unknown(messageOf(error), hintOf(error));
+    return unknown(whyUnknown(error), hintOf(error));
   }
 }
 

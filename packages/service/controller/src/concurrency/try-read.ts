@@ -1,11 +1,17 @@
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { hintOf, messageOf } from "@trunkline/model";
+import { hintOf } from "@trunkline/model";
 
+/** Rejects only with a `ReadingDefect`. It is also logged here, because work in the background has no caller. */
 export async function tryRead<T>(question: Promise<T>): Promise<Known<T>> {
   try {
     return known(await question);
   } catch (error) {
-    return unknown(messageOf(error), hintOf(error));
+    try {
+      return unknown(whyUnknown(error), hintOf(error));
+    } catch (defect) {
+      if (error instanceof Error && defect !== error) process.emitWarning(error);
+      throw defect;
+    }
   }
 }

@@ -1,9 +1,8 @@
 /**
  * Finds the services that hosts provide to other machines. Plans use cached answers; a power-off requires a new one.
  */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import type { HostName, HostServices, Snapshot } from "@trunkline/model";
 import { whatHostServes } from "@trunkline/scheduler";
 import type { HostAnswers } from "@trunkline/scheduler";
@@ -97,7 +96,7 @@ export class HostServicesReader {
         managedSystems: world.inventory.manageVmsOf ?? [],
       });
     } catch (error) {
-      return unknown(messageOf(error));
+      return unknown(whyUnknown(error));
     }
   }
 

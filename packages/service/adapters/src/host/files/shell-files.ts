@@ -1,6 +1,5 @@
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
 import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
@@ -133,7 +132,7 @@ async function tryOpen(
     return why === "" || isDenied || neverRan.includes(answer.status) ? unknown(errorOutputOf(answer)) : known(why);
   } catch (error) {
     // qemu-img hangs if a storage network drops packets. If the host still runs commands, this counts as a failed access.
-    if (!(await runsCommands(shell, sharedLimits.shellMs, signal))) return unknown(messageOf(error));
+    if (!(await runsCommands(shell, sharedLimits.shellMs, signal))) return unknown(whyUnknown(error));
     return known(`no answer within ${sharedLimits.shellMs} ms`);
   }
 }

@@ -2,9 +2,8 @@
  * Captures frames on a host with tcpdump. `timeout` on the host ends the capture even if the connection breaks. Promiscuous mode stays off (-p),
  * because broadcasts arrive anyway.
  */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { CapturedFrame, CaptureRequest, CountRequest, FrameCount, FrameFilter } from "@trunkline/ports";
 import { errorOutputOf, unknownOnError } from "../../shell/commands.ts";
@@ -85,7 +84,7 @@ async function captureOn(
     if (stdout !== "" || stderr.includes("listening on")) return known(undefined);
     return unknown(whyNot(status, stderr));
   } catch (error) {
-    return unknown(messageOf(error));
+    return unknown(whyUnknown(error));
   }
 }
 

@@ -1,7 +1,6 @@
 /** Runs the ping of iputils or of BusyBox. */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostPackets, PingResult, PingRoute } from "@trunkline/ports";
 import { errorOutputOf, lastLine } from "../../shell/commands.ts";
@@ -24,7 +23,7 @@ export const shellPing = (
       const isUnanswered = /\b0 (packets )?received/.test(answer.stdout);
       return isUnanswered ? known(false) : unknown(lastLine(answer.stderr) || `exit status ${answer.status}`);
     } catch (error) {
-      return unknown(messageOf(error));
+      return unknown(whyUnknown(error));
     }
   },
   dropsSilently: async (route, mtu, signal) => {
@@ -61,7 +60,7 @@ async function ping(
     const reaches = status === 0 || isLost ? known(status === 0) : unknown(errorOutputOf({ status, stderr }));
     return { reaches, stdout, stderr };
   } catch (error) {
-    return { reaches: unknown(messageOf(error)), stdout: "", stderr: "" };
+    return { reaches: unknown(whyUnknown(error)), stdout: "", stderr: "" };
   }
 }
 

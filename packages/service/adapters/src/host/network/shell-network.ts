@@ -1,6 +1,6 @@
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
 import type { PhysicalPortCounters } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostLink, LearnedAddress, NetworkReader, SwitchBridge } from "@trunkline/ports";
@@ -95,7 +95,7 @@ async function listSwitched(shell: HostShell, signal: AbortSignal): Promise<Know
       }),
     );
   } catch (error) {
-    return unknown(messageOf(error));
+    return unknown(whyUnknown(error));
   }
 }
 
@@ -111,7 +111,7 @@ async function readMacTable(
     if (learned === undefined) return unknown(lastLine(stderr) || `the MAC table of ${bridge} could not be read`);
     return known(learned);
   } catch (error) {
-    return unknown(messageOf(error));
+    return unknown(whyUnknown(error));
   }
 }
 

@@ -1,6 +1,5 @@
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { hasTimedOut, lastLine } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
@@ -32,7 +31,7 @@ export async function isPortOpen(
     }
     return unknown(why === "" ? "neither bash nor nc could open a connection on the source" : why);
   } catch (error) {
-    return unknown(messageOf(error));
+    return unknown(whyUnknown(error));
   }
 }
 

@@ -1,7 +1,6 @@
 /** Sends several questions in one command, because sshd limits parallel logins and sessions. */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { errorOutputOf, neverRan } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
@@ -80,7 +79,7 @@ export async function askHost(
       }),
     );
   } catch (error) {
-    return all(unknown(messageOf(error)));
+    return all(unknown(whyUnknown(error)));
   }
 }
 

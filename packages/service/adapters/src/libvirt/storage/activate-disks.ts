@@ -15,7 +15,7 @@ const exportName = "trunkline-activation";
  */
 export async function activateDisks(ask: Ask, dom: Dom): Promise<void> {
   const devices = (await askMonitor<readonly BlockDevice[]>(ask, dom, "query-block")).return;
-  if (devices === undefined) throw new TypeError("QEMU did not list the disks of the paused guest");
+  if (devices === undefined) throw new Error("QEMU did not list the disks of the paused guest");
   for (const { inserted } of devices) {
     const node = inserted?.["node-name"];
     if (node === undefined) continue;
@@ -23,6 +23,6 @@ export async function activateDisks(ask: Ask, dom: Dom): Promise<void> {
     const { error } = await askMonitor(ask, dom, "block-export-add", wanted);
     if (error === undefined) await askMonitor(ask, dom, "block-export-del", { id: exportName });
     else if (error.desc !== "NBD server not running")
-      throw new TypeError(`QEMU could not activate a disk of the paused guest: ${error.desc ?? "no reason given"}`);
+      throw new Error(`QEMU could not activate a disk of the paused guest: ${error.desc ?? "no reason given"}`);
   }
 }

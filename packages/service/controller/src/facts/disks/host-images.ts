@@ -67,7 +67,7 @@ export function neededImages(world: World): ImageSurvey {
 
 async function readNeeded(world: World, host: HostName, signal: AbortSignal): Promise<HostImages> {
   const [hypervisor, files] = [world.hypervisor(host), world.files(host)];
-  if (hypervisor.imageUsers === undefined) throw new TypeError("the host cannot list the users of a file");
+  if (hypervisor.imageUsers === undefined) throw new Error("the host cannot list the users of a file");
   const users = await hypervisor.imageUsers(signal);
   const volumes = await volumesOn(world, host, signal);
   const uses: ImageUse[] = [];

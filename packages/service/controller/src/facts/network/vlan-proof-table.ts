@@ -1,7 +1,6 @@
 /** Watches a Linux bridge's MAC table on hosts that do not permit captures. */
-import { known, unknown } from "@trunkline/migration";
+import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
 import type { Clock, LearnedAddress, NetworkReader } from "@trunkline/ports";
 import { factLimits } from "../limits.ts";
 
@@ -23,7 +22,7 @@ export async function awaitLearned(
       if (found !== undefined || passedS >= seconds) return known(found);
       await clock.sleep(factLimits.vlanCallMs, signal);
     } catch (error) {
-      return unknown(messageOf(error));
+      return unknown(whyUnknown(error));
     }
   }
 }
