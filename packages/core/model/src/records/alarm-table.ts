@@ -11,7 +11,7 @@ export const alarmTable = [
   {
     kind: "vm-runs-twice",
     severity: "critical",
-    when: "one VM [runs on several hosts](../tasks/recover.md#a-vm-runs-twice) outside a migration",
+    when: "one VM [runs on several hosts](../tasks/recover.md#a-vm-runs-twice) outside a migration. Only a warning if its first host does not answer",
   },
   {
     kind: "disk-two-writers",

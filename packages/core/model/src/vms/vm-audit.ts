@@ -4,6 +4,7 @@ import type { HostName, VmId } from "../ids.ts";
 
 export interface VmAudit {
   readonly doubled: readonly DoubledVm[];
+  readonly mayBeDoubled: readonly MaybeDoubledVm[];
   readonly sharedDisks: readonly SharedDisk[];
   readonly down: readonly DownVm[];
   /** Names of running VMs whose disks could not be compared, because they have not been read. */
@@ -21,6 +22,14 @@ export interface DoubledVm {
   readonly pausedOn: readonly HostName[];
   /** The host on which the VM was observed first. Absent: unknown. */
   readonly firstHost?: HostName | undefined;
+}
+
+/** A VM that has appeared on a host while the host on which it ran does not answer, and is not proven to be off. */
+export interface MaybeDoubledVm {
+  readonly vm: VmId;
+  readonly name: string;
+  readonly host: HostName;
+  readonly silentHost: HostName;
 }
 
 /** A disk that several VMs write to, although it is not shareable for all of them. */
@@ -56,4 +65,11 @@ export interface DownVm {
   readonly crashes: number;
 }
 
-export const noFindings: VmAudit = { doubled: [], sharedDisks: [], down: [], unread: [], damaged: [] };
+export const noFindings: VmAudit = {
+  doubled: [],
+  mayBeDoubled: [],
+  sharedDisks: [],
+  down: [],
+  unread: [],
+  damaged: [],
+};

@@ -1,6 +1,15 @@
 /** Turns the findings of the audit of VMs into alarms, each with its way out. Pure. */
 import { commandLine, countText, listText } from "@trunkline/model";
-import type { DoubledVm, DownVm, LastSeenVm, SharedDisk, VmAudit, VmId, VmRestart } from "@trunkline/model";
+import type {
+  DoubledVm,
+  DownVm,
+  LastSeenVm,
+  MaybeDoubledVm,
+  SharedDisk,
+  VmAudit,
+  VmId,
+  VmRestart,
+} from "@trunkline/model";
 import { keyOfShared } from "../failover/audit/disk-writers.ts";
 import { msBetween, stopLimits } from "../failover/stops.ts";
 import { critical, warning } from "./untitled.ts";
@@ -20,6 +29,7 @@ export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: Audi
   const isDown = new Set(audit.down.map(({ vm }) => vm));
   return [
     ...audit.doubled.map(runsTwice),
+    ...audit.mayBeDoubled.map(mayRunTwice),
     ...audit.sharedDisks.map(twoWriters),
     ...down.flatMap((one) => downAlarm(one, waiting.get(one.vm))),
     ...audit.damaged.flatMap(ranTwice),
@@ -47,6 +57,18 @@ function runsTwice(doubled: DoubledVm): Untitled {
     ...critical("vm-runs-twice", vm),
     title: `${name} runs on ${listText(hosts)} at the same time`,
     why: `copies that write to one disk destroy its data. ${firstStep(doubled)}. Decide which copy to keep. ${thenCheck}`,
+    since: null,
+    vm,
+    vms: [name],
+  };
+}
+
+/** Prints no command, because the copy that answers may be the only one. */
+function mayRunTwice({ vm, name, host, silentHost }: MaybeDoubledVm): Untitled {
+  return {
+    ...warning("vm-runs-twice", `${vm} unproven`),
+    title: `${name} runs on ${host}, and may still run on ${silentHost}`,
+    why: `${silentHost} does not answer, and Trunkline did not start or migrate the VM. Look on ${silentHost} for its QEMU process. The steps for two copies are in: trunkline help recover`,
     since: null,
     vm,
     vms: [name],

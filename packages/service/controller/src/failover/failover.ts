@@ -82,7 +82,7 @@ export class Failover implements FailoverPlane {
     const guard = new StartGuard({ ...options, seen, disks, isOff });
     const starters = new HostStarters(options);
     [this.disks, this.guard, this.#starters] = [disks, guard, starters];
-    this.audits = new AuditWatch({ ...options, seen, disks });
+    this.audits = new AuditWatch({ ...options, seen, disks, isOff });
     this.#vms = new VmRestarts({
       ...options,
       seen,

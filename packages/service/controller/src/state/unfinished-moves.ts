@@ -30,6 +30,8 @@ export interface RunningMove {
   readonly isQuiet: boolean;
   /** Set after Confirm, when the move needs no slot any more. Resolves to false if it fails, or cuts its VM off. */
   succeeds?: Promise<boolean>;
+  /** Set when the report is published. Resolves when the snapshot shows the result, and the move is no longer listed. */
+  ends?: Promise<void>;
 }
 
 export interface InterruptedMove {
@@ -55,6 +57,11 @@ export class UnfinishedMoves {
 
   admitted(): readonly MoveRequest[] {
     return [...this.interrupted.values(), ...this.running.values()].map((move) => move.request);
+  }
+
+  /** Lets a request that follows the report of a move wait until that move has ended. @param vm its ID or name. */
+  async afterReported(vm: string): Promise<void> {
+    for (const { request, ends } of this.running.values()) if (request.vm === vm || request.vmName === vm) await ends;
   }
 
   unsettled(): readonly MoveRequest[] {

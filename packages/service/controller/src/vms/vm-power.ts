@@ -20,7 +20,7 @@ import type {
   VmObservation,
   VmPowerResult,
 } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { Store, ServiceLog, Hypervisor } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
@@ -63,7 +63,7 @@ export interface VmPowerOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly unfinished: UnfinishedMoves;
   readonly isAsleep: (host: HostName) => boolean;
-  readonly failover: Pick<Failover, "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop">;
+  readonly failover: Pick<Failover, "audit" | "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop">;
   readonly wakeFor: WakeFor;
   readonly planner: StartPlanner;
   readonly definitions: Pick<VmDefinitions, "readDefinition">;
@@ -84,6 +84,7 @@ export class VmPower {
 
   async power(vm: VmId, request: VmPowerRequest, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
     await this.#options.cluster.observe(signal);
+    await unlessAborted(this.#options.unfinished.afterReported(vm), signal);
     refuseManagedVm(this.#options.world, vm, "its power");
     this.#options.log.info(`${actor} requests ${request.action} of VM ${vm}`, { vm });
     return await this.#alone(vm, async () => {
@@ -102,6 +103,7 @@ export class VmPower {
 
   async setAutostart(vm: VmId, isOn: boolean, actor: string, signal: AbortSignal): Promise<void> {
     await this.#options.cluster.observe(signal);
+    await unlessAborted(this.#options.unfinished.afterReported(vm), signal);
     refuseManagedVm(this.#options.world, vm, "its autostart");
     this.#options.log.info(`${actor} turns autostart of VM ${vm} ${isOn ? "on" : "off"}`, { vm });
     await this.#alone(vm, async () => {
@@ -233,6 +235,13 @@ export class VmPower {
       throw new TrunklineError(
         "vm.busy",
         `${copy.name} was paused by a migration, so it may have run on another host since then`,
+      );
+    const crashed = (await this.#options.failover.audit(signal)).down.find((one) => one.vm === vm && one.pausedOn);
+    if (crashed !== undefined)
+      throw new TrunklineError(
+        "vm.in-doubt",
+        `${copy.name} also ran on ${crashed.host} until it crashed there, so the paused memory may be older than its disks`,
+        { hint: `End the paused copy, and start the VM again: ${commandLine`trunkline vm power-off ${copy.name}`}` },
       );
     await this.#asOnlyWriter(copy, async () => await hypervisor.resume(vm, signal), signal);
     return await this.#after({ vm, name: copy.name, host: copy.host, action: "resume" }, copy.host);

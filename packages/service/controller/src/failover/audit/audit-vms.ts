@@ -12,6 +12,7 @@ import type {
   HostName,
   HostReach,
   LastSeenVm,
+  MaybeDoubledVm,
   MoveRequest,
   PowerReason,
   Snapshot,
@@ -34,6 +35,7 @@ export interface AuditFacts {
   readonly moves: readonly Pick<MoveRequest, "vm" | "source" | "target">[];
   /** Undefined if the disks have not been read yet. */
   readonly disksOf: (copy: VmObservation) => readonly WrittenDisk[] | undefined;
+  readonly isOff: (host: HostName) => boolean;
   readonly isOffByOrder: (host: HostName) => boolean;
 }
 
@@ -51,6 +53,7 @@ export function auditVms(facts: AuditFacts): VmAudit {
   return {
     unread: active.flatMap((copy) => (disksOf(copy) === undefined ? [copy.name] : [])),
     doubled: doubledVms(copies, facts),
+    mayBeDoubled: maybeDoubledVms(facts),
     sharedDisks: sharedDisks(writers),
     down: downVms(copies, facts),
     damaged: records.filter(({ crashes, endedCopy }) => crashes !== undefined || endedCopy !== undefined),
@@ -82,6 +85,14 @@ function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly Do
     const recorded = record?.earlierHost ?? record?.host;
     const pausedOn = active.flatMap(({ host, power }) => (power === "paused" ? [host] : []));
     return [{ vm, name: first.name, hosts, pausedOn, firstHost: hosts.find((host) => host === recorded) }];
+  });
+}
+
+function maybeDoubledVms({ snapshot, records, isOff, isOffByOrder }: AuditFacts): readonly MaybeDoubledVm[] {
+  const silent = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "unreachable" ? name : [])));
+  return records.flatMap(({ id: vm, name, host, power, earlierHost: silentHost }) => {
+    if (silentHost === undefined || power !== "running" || !silent.has(silentHost)) return [];
+    return isOff(silentHost) || isOffByOrder(silentHost) ? [] : [{ vm, name, host, silentHost }];
   });
 }
 

@@ -22,6 +22,7 @@ const limits = {
 export interface AuditWatchOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
   readonly disks: OpenDisks;
+  readonly isOff: (host: HostName) => boolean;
 }
 
 export class AuditWatch {
@@ -108,13 +109,14 @@ export class AuditWatch {
 
   /** Returns the previous result if nothing has changed, because most surveys change only the load. */
   #audit(): VmAudit {
-    const { seen, disks, intents, moves, isOffByOrder } = this.#options;
+    const { seen, disks, intents, moves, isOff, isOffByOrder } = this.#options;
     const snapshot = this.#options.snapshot();
     const [restarts, admitted] = [intents.restarts.all(), moves.unfinished.admitted()];
     disks.follow(snapshot.vms);
     const state = JSON.stringify([
       [seen.version, disks.version],
       reachesOf(snapshot, isOffByOrder),
+      snapshot.hosts.map(({ name }) => isOff(name)),
       restarts.map(({ vm, phase }) => [vm, phase]),
       admitted.map(({ id }) => id),
     ]);
@@ -127,6 +129,7 @@ export class AuditWatch {
       restarts,
       moves: admitted,
       disksOf,
+      isOff,
       isOffByOrder,
     });
     this.#last = { state, audit };

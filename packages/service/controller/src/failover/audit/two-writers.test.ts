@@ -198,6 +198,10 @@ it.each([
       await wait(played, 20);
       cluster.outsider.startOldDefinition("web1", "h2");
       await wait(played, 20);
+      const [severity, title] = isSilent ? ["warning", "may still run on h1"] : ["critical", "at the same time"];
+      expect((await vmAlarms(played)).filter(({ kind }) => kind === "vm-runs-twice")).toMatchObject([
+        { severity, title: expect.stringContaining(title) as string },
+      ]);
       if (isSilent) cluster.startDaemon("h1");
       await wait(played, 40);
       const why = expect.stringContaining("It ran on h1 first. Pause the copy on h2") as string;
@@ -223,6 +227,8 @@ it.each(["automatic", "manual"] as const)(
         await wait(played, 60);
         const why = expect.stringContaining("Another copy is paused on h2") as string;
         expect(await vmAlarms(played)).toMatchObject([{ kind: "vm-crashed", severity: "critical", why }]);
+        const resumed = played.service.vms.power(cluster.vm("web1").id, { action: "resume" }, "ann", never);
+        await expect(resumed).rejects.toThrow("may be older than its disks");
         cluster.outsider.destroy("web1", "h2");
         await wait(played, 60);
         expect(cluster.runningOn("web1")).toEqual(automation === "automatic" ? ["h1"] : []);
