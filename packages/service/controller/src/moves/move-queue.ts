@@ -424,7 +424,7 @@ export class MoveQueue {
       running.curve.observe(progress);
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
-    const success = deferred<boolean>();
+    const [success, ended] = [deferred<boolean>(), deferred<undefined>()];
     const phase: typeof events.phase = (name, state) => {
       running.isQueued &&= state.phase === "queued";
       events.phase(name, state);
@@ -488,6 +488,7 @@ export class MoveQueue {
       }
       mayStopBatch = report.outcome !== "completed" || report.reached === false;
       hasSucceeded = !mayStopBatch;
+      if (report.outcome !== "unsettled") running.ends = ended.promise;
       this.#announceReport(report, running.request);
       if (report.outcome === "unsettled") await this.#settling.takeInterrupted(request.id, running.request);
     } catch (error) {
@@ -508,6 +509,7 @@ export class MoveQueue {
       dirtyRate.forget(request.vm);
       rates.end(request.id);
       this.unfinished.running.delete(request.id);
+      ended.resolve(undefined);
       await this.#left.find();
     }
   }

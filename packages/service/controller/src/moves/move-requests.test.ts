@@ -10,10 +10,12 @@ const options = { vm: "web-02", driver: "client", mode: "auto", handover: false,
 
 let service: Service;
 let clock: VirtualClock;
+let cluster: SimulatedCluster;
 let close: () => Promise<void>;
 beforeEach(async () => {
   clock = new VirtualClock();
-  const { world } = new SimulatedCluster({ ...demoCluster(1), seed: 1, clock }).connect("a service");
+  cluster = new SimulatedCluster({ ...demoCluster(1), seed: 1, clock });
+  const { world } = cluster.connect("a service");
   const store = await openStore({ path: ":memory:", clock });
   service = new Service({ world, store, as: "service", observeIntervalMs: 60_000, maxMoves: 4, log: silentLog });
   await clock.run(service.start());
@@ -42,6 +44,15 @@ async function request(hosts: readonly (string | undefined)[], queue = false): P
 it("of several requests for one VM with different targets, one is accepted and the others are refused", async () => {
   expect(await request(["grace", "edsger", "barbara", "edsger"])).toEqual(["grace", "vm.busy", "vm.busy", "vm.busy"]);
   expect(await request(["edsger", undefined])).toEqual(["vm.busy", "vm.busy"]);
+});
+
+it("a request right after the report of a migration is accepted, although the hosts are slow to show the result", async () => {
+  const never = new AbortController().signal;
+  const { request: first } = await clock.run(service.moves.request({ ...options, target: hostName("edsger") }, "ann"));
+  cluster.hooks.onCall = ({ name }) => (name === "survey" ? { delayMs: 1_500 } : undefined);
+  while ((await service.moves.find(first.id)).report === null) await clock.run(clock.sleep(200, never));
+  const { request: back } = await clock.run(service.moves.request({ ...options, target: hostName("ada") }, "ann"));
+  expect(back).toMatchObject({ source: "edsger", target: "ada" });
 });
 
 it("several requests for one VM with the same target are accepted", async () => {

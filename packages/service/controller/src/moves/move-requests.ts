@@ -11,7 +11,7 @@ import type {
   VmId,
   VmTargets,
 } from "@trunkline/model";
-import { sharedLimits, refuseManaged } from "@trunkline/ports";
+import { refuseManaged, sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import { targetsOf } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
@@ -60,6 +60,7 @@ export class MoveRequests implements MovePlane {
   async request(spec: MoveSpec, actor: string, signal = this.#options.stopSignal): Promise<MoveView> {
     const { cluster, intents, moves } = this.#options;
     cluster.requireReady();
+    await unlessAborted(this.unfinished.afterReported(spec.vm), signal);
     const request = this.#comparedWithPreview(await this.#requestOf(spec, actor, signal, this.#options.wakeFor));
     intents.refuseArrival(request.target);
     this.#refuseUnsettled(request.vm);
