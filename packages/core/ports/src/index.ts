@@ -43,6 +43,7 @@ export type { DeviceSetup, PowerCredentials, SshSetup } from "./device-setup.ts"
 export { Deadlines } from "./concurrency/deadlines.ts";
 export { repeat } from "./concurrency/repeat.ts";
 export { Slots } from "./concurrency/slots.ts";
+export { SlowCalls } from "./concurrency/slow-calls.ts";
 export { unlessAborted } from "./concurrency/unless-aborted.ts";
 export { loadsBetween } from "./counted-loads.ts";
 export type { Counted } from "./counted-loads.ts";
