@@ -20,6 +20,8 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "fail-anywhere": failoverRun,
   "recover-anywhere": recoveryRun,
   "outsider-anywhere": outsiderRun,
+  "slow-anywhere": async (seed) =>
+    seed % 2 === 0 ? await outsiderRun(seed, true) : await failoverRun(seed, { hasLargeVms: true }),
   "live-anywhere": lifeRun,
   "cut-anywhere": cutOffRun,
   "disk-anywhere": async (seed) => await diskRun(seed),

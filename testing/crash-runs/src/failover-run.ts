@@ -23,6 +23,7 @@ import type { OpenStore } from "@trunkline/store";
 import { drawFailoverScenario, withCephClusters } from "./failover-scenario.ts";
 import type { FailoverFault, FailoverScenario } from "./failover-scenario.ts";
 import type { KillPoint } from "./kill-points.ts";
+import { withLargeVms } from "./large-vms.ts";
 import { limits } from "./limits.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
@@ -46,6 +47,7 @@ export interface FailoverOverrides {
   readonly isPunctual?: boolean;
   /** Default: in some runs with random faults, a restart hangs and fails. */
   readonly hasHangingStart?: boolean;
+  readonly hasLargeVms?: boolean;
 }
 
 export async function failoverRun(seed: number, given: FailoverOverrides = {}): Promise<CrashRun> {
@@ -76,8 +78,9 @@ class Run {
     const scenario = drawFailoverScenario(seed, this.#random, given.leases);
     const sleeps = given.sleeps ?? (given.faults === undefined ? scenario.sleeps : []);
     const isRandom = given.faults === undefined && given.isPunctual !== true;
-    const spec = isRandom ? withCephClusters(scenario.spec, new SeededRandom(seed + 3 * apart)) : scenario.spec;
-    if (spec !== scenario.spec) this.#run.outcomes["RBD disks"] = 1;
+    const small = isRandom ? withCephClusters(scenario.spec, new SeededRandom(seed + 3 * apart)) : scenario.spec;
+    if (small !== scenario.spec) this.#run.outcomes["RBD disks"] = 1;
+    const spec = given.hasLargeVms === true ? withLargeVms(small, seed) : small;
     this.#scenario = { ...scenario, spec, faults: given.faults ?? scenario.faults, sleeps };
     this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
     const slow = new SeededRandom(seed + apart);

@@ -84,6 +84,7 @@ export class JudgedControllers {
     const controller = this.#controller;
     if (controller?.isOpen !== true) return "unanswered";
     this.#stage.run.event(what, subject);
+    const askedMs = this.#stage.clock.nowMs();
     try {
       return (
         (await Promise.race([request(controller.service).then(() => "done" as const), controller.death])) ??
@@ -91,6 +92,8 @@ export class JudgedControllers {
       );
     } catch (error) {
       this.#stage.run.event(`${what} refused`, refusalOf(error));
+      const [, host] = /(\w+) is unreachable/.exec(messageOf(error)) ?? [];
+      if (host !== undefined) this.#judge.judgeUnreachable(host, askedMs, messageOf(error));
       return "refused";
     }
   }

@@ -8,6 +8,8 @@
  * - `started`: automation started a VM that was stopped with a plan.
  * - `restart-loop`: automation restarted a killed VM more than three times in an hour.
  * - `chased`: automation started a VM on another host after a quick reboot, or while the whole site shut down.
+ * - `bad-advice`: an alarm advises to pause or end the copy that ran first, while a later copy is left.
+ * - `called-unreachable`: an alarm or a refusal calls a host unreachable that has answered all the time.
  * - `not-home`: with automatic failover, a VM does not run again after a quick reboot of its host.
  */
 import type { Alarm, VmId } from "@trunkline/model";
@@ -34,7 +36,7 @@ const limits = {
   homeMs: 120_000,
 } as const;
 
-export type JudgedAlarm = Pick<Alarm, "severity" | "vm" | "vms" | "title"> & { readonly kind: string };
+export type JudgedAlarm = Pick<Alarm, "severity" | "vm" | "vms" | "title" | "host"> & { readonly kind: string };
 
 export class OutsiderJudge {
   readonly fates: VmFates;
@@ -52,6 +54,8 @@ export class OutsiderJudge {
   readonly #run: Pick<RunLog, "violate" | "event">;
   readonly #nowMs: () => number;
   #controllerSinceMs: number | undefined;
+  /** The last time at which each host was unreachable, or had just booted. */
+  readonly #silentMs = new Map<string, number>();
   readonly #reported = new Set<string>();
   readonly #doubledSinceMs = new Map<VmId, number>();
   /** VMs that were doubled, or were started while a controller could not know the state of another host. */
@@ -104,16 +108,19 @@ export class OutsiderJudge {
     this.fates.update();
     const copies = this.fates.copies().filter(hasGuest);
     // No controller can know whether a copy on an unreachable host is still active.
-    const doubled = copies.filter((copy) => isReachable(copy.host) && this.fates.rivalsOf(copy).some(isOnReachable));
+    const doubled = copies.filter((copy) => isSeenActive(copy) && this.fates.rivalsOf(copy).some(isSeenActive));
     for (const { id } of this.#cluster.vms) {
       if (!doubled.some(({ vm }) => vm.id === id)) this.#doubledSinceMs.delete(id);
       else if (!this.#doubledSinceMs.has(id)) this.#doubledSinceMs.set(id, nowMs);
       const stop = this.fates.stopOf(id);
-      const isHidden = copies.some(({ vm, host }) => vm.id === id && !isReachable(host));
+      const isHidden = copies.some((copy) => copy.vm.id === id && !isSeenActive(copy));
       if (isHidden || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
         this.#troubleMs.set(id, nowMs);
     }
-    for (const host of this.#cluster.hosts) this.#updateBlindness(host);
+    for (const host of this.#cluster.hosts) {
+      this.#updateBlindness(host);
+      if (!isSettled(host)) this.#silentMs.set(host.name, nowMs);
+    }
   }
 
   /** @param askedMs when the controller was asked for these alarms. */
@@ -135,7 +142,23 @@ export class OutsiderJudge {
           ? vms.every((id) => isDue(this.#troubleMs.get(id)) || !this.#troubleMs.has(id))
           : doublingKinds.has(alarm.kind) && !vms.some((id) => this.#suspects.has(id));
       if (isFalse) this.#violate("false-alarm", `${alarm.kind}: ${alarm.title}`);
+      if (alarm.kind === "host-silent") this.judgeUnreachable(alarm.host ?? "", askedMs, alarm.title);
     }
+  }
+
+  /** @param askedMs when the request began whose answer calls the host unreachable. */
+  judgeUnreachable(host: string, askedMs: number, answer: string): void {
+    this.update();
+    if ((this.#silentMs.get(host) ?? -Infinity) < askedMs - limits.alarmMs) this.#violate("called-unreachable", answer);
+  }
+
+  /** Judges the advice to pause or end this copy. Only a copy that a controller has seen alone is known to be the first. */
+  judgeAdvice(copy: Copy, advice: string): void {
+    const { start } = copy.memory;
+    const others = this.fates.rivalsOf(copy).filter(({ vm }) => vm.id === copy.vm.id);
+    const isFirst = others.length > 0 && others.every(({ memory }) => memory.start.number > start.number);
+    if (isFirst && this.fates.wasSeenAlone(copy))
+      this.#violate("bad-advice", `${copy.vm.name} ran first on ${copy.host.name}, but the alarm says: ${advice}`);
   }
 
   /** Call this only with automatic failover, while all hosts answer. */
@@ -258,11 +281,12 @@ export class OutsiderJudge {
 }
 
 /** True if the stop was planned, and nothing can make a controller think otherwise. */
-function isKnownAsPlanned({ cause, needsEvent, hasEvent, noticedMs, hostDown }: Stop, beforeHostMs: number): boolean {
+function isKnownAsPlanned(stop: Stop, beforeHostMs: number): boolean {
+  const { cause, needsEvent, hasEvent, noticedMs, hostDown, wasMigrating } = stop;
   if (cause === "killed" || cause === "power" || (needsEvent && !hasEvent)) return false;
   if (hostDown === undefined) return true;
   // The reason of a stop is lost with the host, if no controller has read it before.
-  if (noticedMs === undefined) return false;
+  if (noticedMs === undefined || wasMigrating) return false;
   return hostDown.isInMaintenance || hostDown.atMs - noticedMs > beforeHostMs;
 }
 
@@ -273,7 +297,8 @@ const keyOf = (vm: VmId, { name }: Host): string => `${vm} ${name}`;
 
 export const isReachable = ({ answers, isCutOff }: Host): boolean => answers && !isCutOff;
 
-const isOnReachable = ({ host }: Copy): boolean => isReachable(host);
+/** False while QEMU starts or exits, and on a host that does not answer. */
+const isSeenActive = ({ host, waiters }: Copy): boolean => isReachable(host) && waiters === undefined;
 
 /** True if a running controller has had the time to connect to the host. */
 const isSettled = (host: Host): boolean => isReachable(host) && host.uptimeMs > limits.bootedMs;

@@ -9,7 +9,9 @@ import type { VmId } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { Copy, Host } from "@trunkline/simulator";
 import type { OpenStore } from "@trunkline/store";
+import { followAdvice } from "./follow-advice.ts";
 import { JudgedControllers, refusalOf } from "./judged-controllers.ts";
+import { withLargeVms } from "./large-vms.ts";
 import { OutsiderJudge, isReachable } from "./outsider-judge.ts";
 import { drawOutsiderScenario } from "./outsider-scenario.ts";
 import type { OutsiderScenario } from "./outsider-scenario.ts";
@@ -22,11 +24,15 @@ const usualMove = { driver: "client", mode: "auto", handover: false, priority: 0
 /** A little more than the minute within which an alarm is due. */
 const watchMs = 80_000;
 
-export async function outsiderRun(seed: number): Promise<CrashRun> {
+/** @param hasLargeVms the operator then also follows the advice of alarms. */
+export async function outsiderRun(seed: number, hasLargeVms = false): Promise<CrashRun> {
   const clock = new VirtualClock();
   const [run, random] = [new RunLog(seed, clock), new SeededRandom(seed)];
-  const scenario = drawOutsiderScenario(random);
-  const cluster = new SimulatedCluster({ ...scenario.spec, seed, clock });
+  const scenario = { ...drawOutsiderScenario(random), followsAdvice: hasLargeVms };
+  const spec = hasLargeVms ? withLargeVms(scenario.spec, seed) : scenario.spec;
+  for (const { name, startMs } of spec.vms)
+    if (startMs !== undefined) run.log(`${name} starts in ${Math.round(startMs)} ms`);
+  const cluster = new SimulatedCluster({ ...spec, seed, clock });
   return await run.toEnd(cluster, {
     lead: async (store, onSuccessor) =>
       await new Site({ clock, run, random, cluster, onSuccessor }, scenario, store).live(),
@@ -112,9 +118,21 @@ class Site {
   /** Waits until an alarm is due. The next controller must often find the same problem again. */
   async #watch(): Promise<void> {
     await this.#controllers.runFor(watchMs);
+    if (this.#scenario.followsAdvice === true && this.#stage.random.next() < 0.7) await this.#followAlarms();
     if (this.#stage.random.next() < 0.75) return;
     this.#controllers.kill(0);
     await this.#controllers.runFor(watchMs);
+  }
+
+  async #followAlarms(): Promise<void> {
+    const hands = {
+      ...this.#stage,
+      judge: this.#judge,
+      start: async (vm: VmId) => await this.#requestStart(vm),
+    };
+    await this.#controllers.ask("read alarms", "-", async ({ alarms }) => {
+      await followAdvice(await alarms.list(never()), hands);
+    });
   }
 
   #startOldDefinition(): void {

@@ -9,6 +9,8 @@ export interface OutsiderScenario {
   readonly autostarted: readonly string[];
   /** Hosts with libvirt-guests and ON_BOOT=start. */
   readonly resuming: readonly string[];
+  /** The operator runs the commands that alarms print. */
+  readonly followsAdvice?: boolean;
 }
 
 export function drawOutsiderScenario(random: SeededRandom): OutsiderScenario {

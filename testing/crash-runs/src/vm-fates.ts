@@ -16,6 +16,8 @@ export interface Stop {
   /** Only the event has the cause: the VM was transient, or QEMU got SIGTERM. */
   readonly needsEvent: boolean;
   hasEvent: boolean;
+  /** The record of a VM follows its migration, so a failure of the host before its end hides the reason of the stop. */
+  readonly wasMigrating: boolean;
   /** When a controller first got the event or the state of the stopped VM. */
   noticedMs: number | undefined;
   /** When the host next went down. */
@@ -30,6 +32,8 @@ export class VmFates {
   readonly #stops = new Map<VmId, Stop>();
   /** Starts of the guests that a controller has seen running. */
   readonly #seen = new Set<Copy["memory"]["start"]>();
+  /** The same, while no other copy of their VM existed. */
+  readonly #seenAlone = new Set<Copy["memory"]["start"]>();
   readonly #answeredMs = new Map<string, number>();
   /** Facts that the present controller has been told, but may not have stored yet. */
   #unstored: { readonly atMs: number; readonly learn: () => void }[] = [];
@@ -69,6 +73,10 @@ export class VmFates {
     return this.#seen.has(copy.memory.start);
   }
 
+  wasSeenAlone({ memory }: Copy): boolean {
+    return this.#seenAlone.has(memory.start);
+  }
+
   /** Returns since when the VM is down without a plan, or undefined. */
   unplannedSinceMs(vm: VmId): number | undefined {
     const stop = this.#stops.get(vm);
@@ -98,6 +106,7 @@ export class VmFates {
       cause: reason === "crashed" || reason === "failed" ? unplanned : planned,
       needsEvent: stateReason !== reason || !host.definitions.has(vm.id),
       hasEvent: false,
+      wasMigrating: copy.job === "migration-out",
       noticedMs: undefined,
       hostDown: undefined,
     });
@@ -115,12 +124,14 @@ export class VmFates {
     const atMs = this.#nowMs();
     const running = [...host.copies.values()].filter(({ power }) => power === "running");
     const starts = running.map(({ memory }) => memory.start);
+    const alone = running.filter((copy) => !this.rivalsOf(copy).some(({ vm }) => vm.id === copy.vm.id));
     const stops = [...this.#stops.values()].filter(
       ({ copy, hostDown }) => copy.host === host && hostDown === undefined && host.definitions.has(copy.vm.id),
     );
     const learn = (): void => {
       this.#answeredMs.set(host.name, atMs);
       for (const start of starts) this.#seen.add(start);
+      for (const { memory } of alone) this.#seenAlone.add(memory.start);
       for (const stop of stops) stop.noticedMs ??= atMs;
     };
     this.#unstored.push({ atMs, learn });

@@ -9,6 +9,8 @@ export const limits = {
   /** Recorded violations and lines of history. A run that breaks a rule usually breaks it often. */
   violations: 100,
   historyLines: 64,
+  /** `max_client_requests` in libvirtd.conf. */
+  requestsPerConnection: 5,
   devicesVisited: 10_000,
 } as const;
 
@@ -24,6 +26,8 @@ export const pace = {
   finishAnswerMs: 25,
   confirmMs: 90,
   destroyMs: 60,
+  /** libvirt refuses a call that has waited this long for the job of its VM (`VIR_JOB_WAIT_TIME`). */
+  jobWaitMs: 30_000,
   guestShutdownMs: 4_000,
   abortMs: 250,
   clearIncomingMs: 250,

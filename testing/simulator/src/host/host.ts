@@ -53,6 +53,8 @@ export interface Copy {
   trafficBytes: number;
   /** The guest does nothing, and its agent does not answer. */
   isHung: boolean;
+  /** Calls that wait for the VM's job while QEMU starts or exits. Undefined at other times. */
+  waiters: Set<() => void> | undefined;
 }
 
 export interface Ending {
@@ -238,11 +240,45 @@ export class Host {
     if (this.onStart?.(copy, starter) === true || starter === "outsider")
       this.shared.ledger.blameOutsider(vm.id, copy.memory);
     else this.shared.disks.boots(copy.disks.values());
-    this.run(copy, "booted");
-    // libvirt's reason is "restored", which the ports do not list.
-    if (saved !== undefined) copy.reason = "other";
-    this.#announce(copy, [0]);
+    const run = (): void => {
+      this.run(copy, "booted");
+      // libvirt's reason is "restored", which the ports do not list.
+      if (saved !== undefined) copy.reason = "other";
+      this.#announce(copy, [0]);
+    };
+    if (vm.startMs === 0 || startedMs !== undefined) run();
+    else
+      this.#hold(copy, vm.startMs, () => {
+        if (saved === undefined) this.shared.ledger.readsDisk(vm.id, copy.memory);
+        run();
+      });
     return copy;
+  }
+
+  /** Like `end`, but libvirt lists the VM until QEMU has freed its memory. The guest stops at once. */
+  kill(copy: Copy, how: string, ending: Ending): void {
+    if (copy.vm.exitMs === 0) return this.end(copy, how, ending);
+    this.shared.ledger.pauses(copy.vm.id, copy.memory);
+    this.shared.disks.pauses(copy.disks.values());
+    this.#hold(copy, copy.vm.exitMs, () => this.end(copy, how, ending));
+  }
+
+  /** Runs `work` when the copy no longer starts or exits. */
+  whenIdle(copy: Copy, work: () => void): void {
+    if (copy.waiters === undefined) work();
+    else copy.waiters.add(work);
+  }
+
+  /** Holds the VM's job until `then` has run. A later call replaces `then`. */
+  #hold(copy: Copy, forMs: number, then: () => void): void {
+    const waiters = new Set(copy.waiters);
+    [copy.waiters, copy.job] = [waiters, copy.job === "none" ? "other" : copy.job];
+    this.shared.timers.after(forMs, () => {
+      if (copy.waiters !== waiters) return;
+      if (copy.job === "other") copy.job = "none";
+      then();
+      release(copy);
+    });
   }
 
   /** Starts a VM from its definition. @returns why the host refuses; undefined if the VM runs. */
@@ -349,6 +385,7 @@ export class Host {
     copy.transfer = undefined;
     transfer?.copyEnded(copy);
     for (const listener of copy.onEnd) listener();
+    release(copy);
   }
 
   onEnd(copy: Copy, listener: () => void): () => void {
@@ -475,6 +512,9 @@ export class Host {
 
   /** A restarted daemon takes over the running QEMU processes and cancels incomplete migrations. */
   #reclaim(copy: Copy): void {
+    // libvirt kills a QEMU whose start the dead daemon had not finished (qemuProcessReconnect).
+    if (copy.reason === "starting-up" && copy.waiters !== undefined)
+      return this.end(copy, "its start was broken off", { reason: "failed" });
     this.recordSwitches(copy);
     if (copy.transfer === undefined) copy.job = "none";
     else copy.transfer.daemonBack(this);
@@ -578,6 +618,7 @@ export class Host {
       transfer: undefined,
       isAlive: true,
       isHung: false,
+      waiters: undefined,
       onEnd: new Set(),
       ports,
       startedMs,
@@ -600,6 +641,12 @@ export class Host {
         this.shared.ledger.announced(copy.vm.id);
       });
   }
+}
+
+function release(copy: Copy): void {
+  const { waiters = [] } = copy;
+  copy.waiters = undefined;
+  for (const waiter of waiters) waiter();
 }
 
 const firstPid = 1_000;

@@ -106,6 +106,13 @@ export class Ledger {
     return memory;
   }
 
+  /** A guest that boots after a slow start finds the disk as it is now. */
+  readsDisk(vm: VmId, memory: Memory): void {
+    const account = this.#account(vm);
+    this.#settle(account);
+    memory.counter = account.disk;
+  }
+
   runs(vm: VmId, memory: Memory): void {
     if (memory.runningSinceMs !== undefined) return;
     const account = this.#account(vm);

@@ -85,6 +85,9 @@ export interface VmSpec {
   /** Memory that the guest writes repeatedly, and how fast. */
   readonly workingSetMiB?: number;
   readonly dirtyRateBps?: number;
+  /** Time in which QEMU gets its memory before the guest runs, and in which it frees the memory. Default: none. */
+  readonly startMs?: number;
+  readonly exitMs?: number;
   readonly vcpus?: number;
   readonly cpuDemand?: number;
   readonly trafficBps?: number;

@@ -18,6 +18,8 @@ export interface Vm {
   readonly compressionRatio: number;
   readonly workingSetBytes: number;
   dirtyRateBps: number;
+  readonly startMs: number;
+  readonly exitMs: number;
   readonly vcpus: number;
   cpuDemand: number;
   trafficBps: number;
@@ -48,6 +50,8 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     compressionRatio: spec.compressionRatio ?? 2.5,
     workingSetBytes: Math.min(memoryInUseBytes, bytesOf(spec.workingSetMiB ?? memoryMiB / 8)),
     dirtyRateBps: spec.dirtyRateBps ?? 0,
+    startMs: spec.startMs ?? 0,
+    exitMs: spec.exitMs ?? 0,
     vcpus,
     cpuDemand: Math.min(vcpus, spec.cpuDemand ?? vcpus / 10),
     trafficBps: spec.trafficBps ?? 0,
@@ -73,6 +77,8 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     address: spec.service?.address,
   };
 }
+
+export const isSlow = ({ startMs, exitMs }: Vm): boolean => startMs > 0 || exitMs > 0;
 
 export const firstDisk = "vda";
 

@@ -1,13 +1,14 @@
 /**
  * A connection from a controller process to a daemon, and the calls over it. Messages take time, and answers and events
  * keep their order. A call that has reached the daemon is executed, even if its caller is gone. A call that is still on
- * its way is lost if its process dies.
+ * its way is lost if its process dies. While five calls about slow VMs are unanswered, the daemon reads no other.
  */
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, VmId } from "@trunkline/model";
 import type { HypervisorEvent } from "@trunkline/ports";
 import type { Client, Host } from "../host/host.ts";
-import { pace } from "../limits.ts";
+import { isSlow } from "../host/vm.ts";
+import { limits, pace } from "../limits.ts";
 import type { CallName, FaultHooks } from "./faults.ts";
 
 export interface Ask {
@@ -37,6 +38,8 @@ export class Connection implements Client {
   readonly #caller: Caller;
   readonly #listeners = new Set<(event: HypervisorEvent) => void>();
   readonly #onClosed = new Set<(why: string) => void>();
+  readonly #unread: (() => void)[] = [];
+  #unanswered = 0;
   #lastDeliveryMs = 0;
   isOpen = true;
 
@@ -99,7 +102,11 @@ export class Connection implements Client {
     const { timers } = this.host.shared;
     const call = { process: this.#caller.name, name: ask.name, host: this.host.name, vm: ask.vm };
     const { hooks } = this.#caller;
+    const vm = ask.vm === undefined ? undefined : this.host.shared.vms.get(ask.vm);
+    let isCounted = false;
     const answered = (answer: (resolve: (value: T) => void, reject: (error: Error) => void) => void): void => {
+      if (isCounted) this.#readOn();
+      isCounted = false;
       const fault = hooks.onCall?.({ ...call, when: "after" });
       if (fault === "lose") {
         this.#lose(ask);
@@ -116,6 +123,9 @@ export class Connection implements Client {
       });
     };
     const arrive = (): void => {
+      if (this.#unanswered >= limits.requestsPerConnection) return void this.#unread.push(arrive);
+      isCounted = vm !== undefined && isSlow(vm);
+      if (isCounted) this.#unanswered += 1;
       this.host.whenServing(() => {
         const { daemonLife } = this.host;
         timers.after(ask.thinkMs, () => {
@@ -142,6 +152,11 @@ export class Connection implements Client {
       else if (fault !== undefined) timers.after(fault.delayMs, arrive);
       else arrive();
     });
+  }
+
+  #readOn(): void {
+    this.#unanswered -= 1;
+    if (this.isOpen) for (const arrive of this.#unread.splice(0)) arrive();
   }
 
   /**

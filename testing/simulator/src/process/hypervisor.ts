@@ -18,7 +18,7 @@ import type {
   VmSnapshot,
   VmSummary,
 } from "@trunkline/model";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf, powerTimeoutMs } from "@trunkline/model";
 import type {
   DiskCopyOrder,
   DiskJobs,
@@ -543,9 +543,10 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
       // A stopped VM cannot be ended, and an absent VM is already in the wanted state.
       if (copy === undefined && host.definitions.has(vm))
         answer.refuse("Requested operation is not valid: domain is not running", operationInvalid);
+      else if (copy === undefined) answer.done(undefined);
       else {
-        if (copy !== undefined) host.end(copy, "destroyed by the controller", { reason: "destroyed" });
-        answer.done(undefined);
+        host.kill(copy, "destroyed by the controller", { reason: "destroyed" });
+        host.whenIdle(copy, () => answer.done(undefined));
       }
     });
   }
@@ -568,9 +569,29 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     { name, doing, signal, vm, deadlineMs = pace.questionDeadlineMs, thinkMs = pace.questionMs }: Question,
     serve: (host: Host, answer: Answer<T>, connection: Connection) => void,
   ): Promise<T> {
-    return await this.#line.call<T>({ name, doing, signal, vm, deadlineMs, thinkMs }, serve);
+    const ask = { name, doing, signal, vm, deadlineMs, thinkMs };
+    const slow = this.#line.slowVm(vm);
+    if (slow === undefined) return await this.#line.call<T>(ask, serve);
+    const limitMs = powerCalls.has(name) ? powerTimeoutMs(slow.memoryMiB) : deadlineMs;
+    return await this.#line.callSlowly<T>({ ...ask, deadlineMs: limitMs }, (host, answer, connection) => {
+      const copy = host.copies.get(slow.id);
+      if (copy?.waiters === undefined || needNoJob.has(name)) return serve(host, answer, connection);
+      const work = (): void => {
+        cancel();
+        host.whenServing(() => serve(host, answer, connection));
+      };
+      const cancel = host.shared.timers.after(pace.jobWaitMs, () => {
+        copy.waiters?.delete(work);
+        answer.refuse("Timed out during operation: cannot acquire state change lock", operationTimeout);
+      });
+      host.whenIdle(copy, work);
+    });
   }
 }
+
+const powerCalls: ReadonlySet<CallName> = new Set(["start-vm", "power-off-vm", "destroy"]);
+/** Calls that the libvirt adapter completes while a VM starts or exits. */
+const needNoJob: ReadonlySet<CallName> = new Set(["domainState", "describe", "compare-cpu", "power-off-vm", "destroy"]);
 
 /** VIR_ERR_OPERATION_TIMEOUT (libvirt, virterror.h). */
 const operationTimeout = 68;

@@ -2,10 +2,12 @@
  * A controller process, as the cluster sees it. `die` acts like SIGKILL: the process has no further effect, its
  * promises never settle, its timers never fire, and its connections close.
  */
-import type { HostName } from "@trunkline/model";
-import { unlessAborted } from "@trunkline/ports";
+import type { HostName, VmId } from "@trunkline/model";
+import { SlowCalls, deferred, unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
 import type { Host } from "../host/host.ts";
+import { isSlow } from "../host/vm.ts";
+import type { Vm } from "../host/vm.ts";
 import { pace } from "../limits.ts";
 import { Connection, unreachable } from "./connection.ts";
 import type { Answer, Ask, Caller } from "./connection.ts";
@@ -95,6 +97,7 @@ export class ControlLine {
   readonly #host: Host | undefined;
   readonly #label: HostName;
   #connection: Connection | undefined;
+  readonly #slowCalls = new WeakMap<Connection, SlowCalls<Connection>>();
   #dialling: Promise<Connection> | undefined;
 
   constructor(life: ProcessLife, host: Host | undefined, label: HostName) {
@@ -121,6 +124,50 @@ export class ControlLine {
     return await connection.call<T>(ask, (answer) => {
       serve(connection.host, answer, connection);
     });
+  }
+
+  /** Returns the VM if its starts or exits take time. Calls about other VMs end too soon to fill a connection. */
+  slowVm(id: VmId | undefined): Vm | undefined {
+    const vm = id === undefined ? undefined : this.#host?.shared.vms.get(id);
+    return vm !== undefined && isSlow(vm) ? vm : undefined;
+  }
+
+  /** Like `call`, with the rules of the libvirt adapter for calls that may outlast their caller. */
+  async callSlowly<T>(
+    ask: Ask & { readonly deadlineMs: number },
+    serve: (host: Host, answer: Answer<T>, connection: Connection) => void,
+  ): Promise<T> {
+    const { doing, signal, deadlineMs } = ask;
+    const first = await this.get(doing, signal);
+    const fail = (why: string): void => answer.reject(unreachable(this.#label, doing, why));
+    const [answer, onAbort] = [deferred<T>(), (): void => fail("the request was cancelled")];
+    if (signal.aborted) throw unreachable(this.#label, doing, "the request was cancelled");
+    const unlimited = { ...ask, signal: new AbortController().signal, deadlineMs: null };
+    const giveUp = this.#slowCallsOf(first).add(`${ask.name} ${ask.vm}`, async (line) => {
+      await line.call<T>(unlimited, (to) => serve(line.host, to, line)).then(answer.resolve, answer.reject);
+    });
+    const cancel = first.host.shared.timers.after(deadlineMs, () => fail(`no answer within ${deadlineMs} ms`));
+    signal.addEventListener("abort", onAbort, { once: true });
+    return await this.#life.whileAlive(
+      answer.promise.finally(() => {
+        cancel();
+        signal.removeEventListener("abort", onAbort);
+        giveUp();
+      }),
+    );
+  }
+
+  #slowCallsOf(first: Connection): SlowCalls<Connection> {
+    const known = this.#slowCalls.get(first);
+    if (known !== undefined) return known;
+    const dialler = {
+      open: async (signal: AbortSignal) => await this.#life.dial(this.#host, this.#label, "connect again", signal),
+      close: (further: Connection) => this.#life.close(further),
+    };
+    const calls = new SlowCalls(first, dialler, this.#life.clock);
+    first.onClosed(() => calls.close());
+    this.#slowCalls.set(first, calls);
+    return calls;
   }
 
   close(): void {

@@ -2,7 +2,7 @@
  * The `Transfer` port of a process: the five phases of a migration over two connections, as in the libvirt adapter.
  * transfer/migration.ts defines what the hosts do in each phase, and what happens if a process dies.
  */
-import { TrunklineError, assert } from "@trunkline/model";
+import { TrunklineError, assert, powerTimeoutMs } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
 import type { Copy, Host } from "../host/host.ts";
@@ -83,7 +83,9 @@ class SimulatedTransfer implements Transfer {
   async prepare(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "begun", "prepare follows begin");
     const migration = this.#begun;
-    const question = { name: "prepare", doing: "prepare for the VM", thinkMs: pace.prepareMs } as const;
+    const { startMs, memoryMiB } = migration.copy.vm;
+    const duration = { thinkMs: pace.prepareMs + startMs, deadlineMs: powerTimeoutMs(memoryMiB) };
+    const question = { name: "prepare", doing: "prepare for the VM", ...duration } as const;
     await this.#call<undefined>(this.#target, question, signal, (answer, host) => {
       if (this.#options.recoversPostCopy === true) {
         answer.done(undefined);
@@ -320,7 +322,12 @@ class SimulatedTransfer implements Transfer {
 
   async #call<T>(
     connection: Connection,
-    question: { readonly name: CallName; readonly doing: string; readonly thinkMs: number; readonly deadlineMs?: null },
+    question: {
+      readonly name: CallName;
+      readonly doing: string;
+      readonly thinkMs: number;
+      readonly deadlineMs?: number | null;
+    },
     signal: AbortSignal,
     serve: (answer: Answer<T>, host: Host) => void,
   ): Promise<T> {

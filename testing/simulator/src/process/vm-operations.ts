@@ -18,8 +18,10 @@ export const startVm: Operate = (host, vm, answer) => {
     const hangsMs = refusal === undefined ? host.startHangsMs?.(definition.vm) : undefined;
     if (refusal !== undefined) answer.refuse(refusal);
     else if (hangsMs === undefined) {
-      host.boot(definition.vm);
-      answer.done(undefined);
+      const copy = host.boot(definition.vm);
+      host.whenIdle(copy, () =>
+        copy.isAlive ? answer.done(undefined) : answer.refuse("internal error: QEMU unexpectedly closed the monitor"),
+      );
     } else
       host.onEnd(host.hangInStart(definition.vm, hangsMs), () =>
         answer.refuse(
@@ -46,8 +48,8 @@ export const rebootVm: Operate = (host, vm, answer) => {
 export const powerOffVm: Operate = (host, vm, answer) => {
   const copy = runningCopy(host, vm, answer);
   if (copy === undefined) return;
-  host.end(copy, "powered off", { reason: "destroyed", excuse: "an operator asked for it" });
-  answer.done(undefined);
+  host.kill(copy, "powered off", { reason: "destroyed", excuse: "an operator asked for it" });
+  host.whenIdle(copy, () => answer.done(undefined));
 };
 
 export const resetVm: Operate = (host, vm, answer) => {
