@@ -12,6 +12,7 @@ import { waitFor } from "./process/wait.ts";
 import { labFolder } from "./state/lab-folder.ts";
 import { withLock } from "./state/lock.ts";
 import { StateFile } from "./state/state-file.ts";
+import { foreignSenders } from "./world/data-centre.ts";
 import { namespacePids, removeNamespace } from "./world/namespaces.ts";
 import { unmountShared } from "./world/system.ts";
 
@@ -30,6 +31,9 @@ export async function labDown(options: LabDownOptions): Promise<boolean> {
     const state = StateFile.open(folder);
     if (state !== undefined) await removeWorld(state, options);
     else refuseForeignFolder(folder);
+    const foreign = foreignSenders(folder);
+    if (foreign.length > 0)
+      process.emitWarning(`source addresses of no card or guest were sent: ${foreign.join("; ")}`, "ForeignSender");
     await unmountShared({ folder });
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   });

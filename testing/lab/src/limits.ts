@@ -68,12 +68,6 @@ export const TOPOLOGY_BYTES_MAX = 1024 * 1024;
 export const RECORD_BYTES = 512;
 export const RECORDS_PER_READ = 8_192;
 
-/** Connections per libvirtd. Benchmarks keep hundreds open. */
-export const LIBVIRT_CLIENTS_MAX = 5_000;
-export const LIBVIRT_ANONYMOUS_CLIENTS_MAX = 500;
-/** Each outgoing migration occupies a worker until it ends (virnetserver.c). The default is 20. */
-export const LIBVIRT_WORKERS_MAX = 64;
-
 export const SHUT_DOWN_TIMEOUT_MS = 10_000;
 
 /** ipmi_sim keeps sessions of killed clients for a minute. */

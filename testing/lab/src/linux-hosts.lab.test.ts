@@ -1,5 +1,5 @@
 /** Tests hosts with Linux bridges and ordinary VM definitions. One lab serves the whole file. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -8,6 +8,7 @@ import type { Lab } from "./index.ts";
 import { run, runUnchecked } from "./process/run.ts";
 import { waitFor } from "./process/wait.ts";
 import { expectNothingLeft } from "./traces.fixture.ts";
+import { foreignSenders } from "./world/data-centre.ts";
 
 const root = mkdtempSync(join(tmpdir(), "tl-linux-"));
 const name = `l${process.pid}`;
@@ -58,6 +59,18 @@ describe.runIf(process.getuid?.() === 0)("the topology linux-hosts", () => {
     expect(await on("kvm1", "virsh", "domblklist", "app1")).toContain("/srv/vms/app1.qcow2");
     await on("kvm2", "touch", "/srv/vms/seen");
     expect(await on("kvm3", "ls", "/srv/vms")).toContain("seen");
+  });
+
+  test("the network of the VMs carries broadcasts, and an invented source address is noted", async () => {
+    const heard = await on("kvm3", "timeout", "60", "tcpdump", "-i", "eno3", "-nc", "1", "arp src host 192.168.30.9");
+    expect(heard).toContain("ARP");
+    const folder = join(root, name);
+    expect(foreignSenders(folder)).toEqual([]);
+    const frame = 'bytes.fromhex("ffffffffffff" "020000000099" "88b5") + bytes(46)';
+    const send = `from socket import *; s = socket(AF_PACKET, SOCK_RAW); s.bind(("br-vm", 0)); s.send(${frame})`;
+    await on("kvm3", "python3", "-c", send);
+    await expect.poll(() => foreignSenders(folder)).toEqual(["kvm3: 02:00:00:00:00:99 on eno3"]);
+    writeFileSync(join(folder, "kvm3/senders.log"), "ready\n");
   });
 
   test("file changes affect only one host", async () => {

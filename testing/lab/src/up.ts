@@ -34,6 +34,7 @@ import { compileTopology } from "./topology/compile.ts";
 import type { HostPlan, LabPlan, CableEnd, CablePlan } from "./topology/lab-plan.ts";
 import { findTopology } from "./topology/find.ts";
 import { readTopology } from "./topology/read.ts";
+import { ensureBroadcasts, watchSenders } from "./world/data-centre.ts";
 import { buildReaper, chooseEmulator } from "./world/emulator.ts";
 import type { Emulator } from "./world/emulator.ts";
 import { ensureFilters } from "./world/filters.ts";
@@ -44,7 +45,7 @@ import { ensureCable, shape } from "./world/links.ts";
 import { ensureLinuxBridge } from "./world/linux-bridges.ts";
 import { ensurePool } from "./world/local-disks.ts";
 import { ensurePki } from "./world/pki.ts";
-import { ensureNamespace, namespaceExists } from "./world/namespaces.ts";
+import { buildNamespace, ensureNamespace, namespaceExists } from "./world/namespaces.ts";
 import { ensurePorts, ensureSwitch, probeDatapath, vsctl } from "./world/open-vswitch.ts";
 import { ensureDefaultRoute, ensureRoutes, makeForwarding } from "./world/routing.ts";
 import { ensureDistribution } from "./world/distributions.ts";
@@ -171,7 +172,9 @@ async function build(context: LabContext): Promise<void> {
   await awaitAll([guestParts, buildHosts(context, guestParts)]);
   const { image, emulator } = await guestParts;
   await forEachInParallel(plan.hosts, (host) => ensureController(context, host));
+  await watchSenders(context);
   await ensureGuests(context, emulator, image);
+  await ensureBroadcasts(context);
   await awaitGateways(context);
   const placement = await placementOf(plan, signal);
   for (const vm of plan.vms) await setHostRoute(context, vm, siteOf(plan, placement.get(vm.name)));
@@ -189,7 +192,7 @@ function siteOf(plan: LabPlan, host: string | undefined): string | undefined {
 type GuestParts = { readonly image: GuestImage; readonly emulator: Emulator };
 
 async function prepareGuests(context: LabContext): Promise<GuestParts> {
-  const image = await buildGuestImage(context);
+  const image = await buildGuestImage(context, buildNamespace(context.plan));
   return { image, emulator: await chooseEmulator(context, image) };
 }
 

@@ -83,7 +83,7 @@ export class CompleteHosts {
     return lab;
   }
 
-  async up(topology: "complete-hosts" | "complete-systemd"): Promise<void> {
+  async up(topology: `complete-${string}`): Promise<void> {
     await labUp({ name: this.#name, topology });
   }
 

@@ -65,7 +65,7 @@ echo "* $(cut -d' ' -f1,2 "$root/etc/ssh/ssh_host_ed25519_key.pub")" >"$image/kn
 inside useradd --create-home --shell /bin/bash --password '*' --groups libvirt admin
 for user in root admin; do write "$(inside getent passwd "$user" | cut -d: -f6)/.ssh/authorized_keys" <"$image/key.pub"; done
 echo 'admin ALL=(ALL) NOPASSWD: ALL' | write /etc/sudoers.d/admin 440
-printf 'UsePAM no\nMaxSessions 100\n' | write /etc/ssh/sshd_config.d/emulated.conf
+echo 'UsePAM no' | write /etc/ssh/sshd_config.d/emulated.conf
 printf '%s\n' '127.0.0.1 localhost' '10.91.10.9 adm' '10.91.10.254 sw' 10.91.10.1{'1 kvm1','2 kvm2','3 kvm3'} | tee "$image/hosts" | write /etc/hosts
 write /etc/resolv.conf </dev/null
 mkdir -p "$root/srv/vms"

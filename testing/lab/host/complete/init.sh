@@ -30,12 +30,19 @@ start_switch() {
   exportfs -r
   rpc.mountd --no-nfs-version 3
   rpc.nfsd --no-nfs-version 3 --grace-time 10 4
+  # VM networks carry broadcasts. No machine has this address.
+  for vlan in 110 120 130; do arping -q -i 2 -I br0.$vlan 10.91.$vlan.253 & done
 }
 
 start_host() {
   number=${machine#kvm}
   printf '%032d\n' "91$number" >/etc/machine-id
   modprobe --all tun nfsv4
+  if grep -qw svm /proc/cpuinfo; then
+    modprobe --all kvm-amd vhost_net
+    # Debian's rules for udev do this.
+    chgrp kvm /dev/kvm && chmod 660 /dev/kvm
+  fi
   {
     echo "link add br0 up type bridge vlan_filtering 1"
     echo "link add bond0 up master br0 type bond mode 802.3ad miimon 100"

@@ -6,19 +6,22 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LabContext } from "../context.ts";
+import { STATUS_PORT, readStatus } from "../guest/status.ts";
+import type { GuestStatus } from "../guest/status.ts";
+import { buildGuestImage } from "../guest-image/build.ts";
 import { LabError } from "../lab-error.ts";
-import { COMPLETE_TIMEOUT_MS } from "../limits.ts";
+import { COMPLETE_TIMEOUT_MS, KILL_TIMEOUT_MS } from "../limits.ts";
 import { ensureDaemon } from "../process/daemon.ts";
-import { isAlive } from "../process/identity.ts";
+import { isAlive, signalProcess } from "../process/identity.ts";
 import { run, runUnchecked } from "../process/run.ts";
-import { awaitAll } from "../process/wait.ts";
+import { awaitAll, waitFor } from "../process/wait.ts";
 import { labFolder } from "../state/lab-folder.ts";
 import { StateFile } from "../state/state-file.ts";
 import type { LabOptions, LabStatus } from "../lab-status.ts";
 import { throughAdmin } from "../world/admin-machine.ts";
 import { ensureNamespace, inNamespace } from "../world/namespaces.ts";
 import { cachePath, ensureCached, ensureCompleteRoot } from "../world/releases.ts";
-import { ADMIN_ADDRESS, ADMIN_DEVICE, addressOf, completeTopologies, qemuCommand, vmXml } from "./machines.ts";
+import { ADMIN_ADDRESS, ADMIN_DEVICE, addressOf, completeTopologies, kvmXml, qemuCommand, vmXml } from "./machines.ts";
 import type { CompleteHost, CompleteMachine, CompleteTopology, CompleteVm } from "./machines.ts";
 
 const IMAGE_FILES = fileURLToPath(new URL("../../host/complete/", import.meta.url));
@@ -57,6 +60,7 @@ export class CompleteLab {
     await awaitAll((["sw", ...hosts] as const).map(async (machine) => this.#ensureMachine(machine, image)));
     const defined = await Promise.all(hosts.map(async (host) => this.on(host, "virsh list --all --name")));
     const names = defined.flatMap((text) => text.split("\n"));
+    if (this.topology.kvm !== undefined && vms.length > 0) await this.#shareGuestImage();
     for (const vm of vms) if (!names.includes(vm.name)) await this.startVm(vm, hosts[0] ?? "kvm1");
   }
 
@@ -83,9 +87,29 @@ export class CompleteLab {
     await this.on(
       host,
       `(umask 077; ${asQemu} qemu-img create -f qcow2 /srv/vms/${vm.name}.qcow2 64M)
-echo '${vmXml(vm)}' >/run/${vm.name}.xml
+echo '${this.topology.kvm === undefined ? vmXml(vm) : kvmXml(vm)}' >/run/${vm.name}.xml
 virsh 'define /run/${vm.name}.xml; start ${vm.name}'`,
     );
+  }
+
+  /**
+   * Sends a request to a KVM guest, such as `status` or `verify`.
+   * @returns undefined if the guest is silent for this time.
+   */
+  async askGuest(vm: CompleteVm, request: string, silenceS: number): Promise<GuestStatus | undefined> {
+    const addresses = vm.nics.slice(0, 1).map((nic) => addressOf(vm, nic));
+    const netcat = ["busybox", "nc", "-w", String(silenceS), ...addresses, String(STATUS_PORT)];
+    const options = { input: `${request}\n`, signal: this.#context.signal, timeoutMs: COMPLETE_TIMEOUT_MS };
+    const { stdout } = await runUnchecked(inNamespace(this.#namespace, netcat), options);
+    const console = `/var/log/libvirt/qemu/${vm.name}.console on its host`;
+    return stdout.trim() === "" ? undefined : readStatus({ name: vm.name, console }, stdout);
+  }
+
+  /** The next `up` boots the host again. */
+  async cutPower(host: CompleteHost): Promise<void> {
+    const qemu = this.#context.state.process(host, "qemu");
+    if (qemu !== undefined) signalProcess(qemu, "SIGKILL");
+    await waitFor(async () => (this.#isOn(host) ? undefined : true), { timeoutMs: KILL_TIMEOUT_MS });
   }
 
   async status(): Promise<LabStatus> {
@@ -116,8 +140,18 @@ virsh 'define /run/${vm.name}.xml; start ${vm.name}'`,
     return exitCode === 0 ? stdout.split("\n") : undefined;
   }
 
+  async #shareGuestImage(): Promise<void> {
+    if ((await this.on("sw", "ls /srv/export")).includes("initramfs.cpio")) return;
+    const { kernel, initramfs } = await buildGuestImage(this.#context, this.#namespace);
+    const paths = [kernel, initramfs].map((path) => `'${path}'`).join(" ");
+    await this.on(
+      "adm",
+      `scp -q ${paths} root@sw:/srv/export; ssh root@sw chmod 644 '/srv/export/vmlinuz /srv/export/*.cpio'`,
+    );
+  }
+
   async #ensureImage(): Promise<string> {
-    const root = await ensureCompleteRoot(this.#context);
+    const root = await ensureCompleteRoot(this.#context, this.topology.release);
     const recipe = ["image.sh", "init.sh", "interfaces"].map((name) => readFileSync(join(IMAGE_FILES, name), "utf8"));
     const folder = cachePath("complete-disk", root, ...recipe);
     const command = (into: string) => ["bash", join(IMAGE_FILES, "image.sh"), root, into];
@@ -151,7 +185,7 @@ route replace 10.91.0.0/16 via 10.91.10.254
     await ensureDaemon(this.#context, {
       node: machine,
       role: "qemu",
-      command: inNamespace(this.#namespace, qemuCommand(machine, image, disk, console)),
+      command: inNamespace(this.#namespace, qemuCommand(machine, this.topology, { image, disk, console })),
       logFile: this.#file(`${machine}.log`),
       ownLogFile: console,
       timeoutMs: COMPLETE_TIMEOUT_MS,

@@ -9,7 +9,7 @@ import type { LabContext } from "../context.ts";
 import { LabError } from "../lab-error.ts";
 import { BUILD_TIMEOUT_MS } from "../limits.ts";
 import { run } from "../process/run.ts";
-import { inBuildNamespace } from "../world/namespaces.ts";
+import { inNamespace } from "../world/namespaces.ts";
 import { writeCpio } from "./cpio.ts";
 import type { CpioEntry } from "./cpio.ts";
 import { findKernel, unpackerOf } from "./kernel-modules.ts";
@@ -23,10 +23,11 @@ export function imageOf(labFolder: string): GuestImage {
   return { kernel: join(labFolder, "image/vmlinuz"), initramfs: join(labFolder, "image/initramfs.cpio") };
 }
 
-export async function buildGuestImage(context: LabContext): Promise<GuestImage> {
-  const image = imageOf(context.plan.folder);
+/** @param namespace of the lab. The compiler runs there, so that `down` can end it. */
+export async function buildGuestImage(context: Omit<LabContext, "plan">, namespace: string): Promise<GuestImage> {
+  const image = imageOf(context.state.folder);
   if (existsSync(image.kernel) && existsSync(image.initramfs)) return image;
-  const folder = join(context.plan.folder, "image");
+  const folder = join(context.state.folder, "image");
   mkdirSync(folder, { recursive: true });
   const kernel = findKernel();
   context.log(`building the guest's image with kernel ${kernel.version}`);
@@ -34,11 +35,15 @@ export async function buildGuestImage(context: LabContext): Promise<GuestImage> 
   const program = join(folder, "guest");
   const compile = ["gcc", "-O2", "-static", "-pthread", "-o", program, join(GUEST_FILES, "guest.c")];
   const options = { signal: context.signal, timeoutMs: BUILD_TIMEOUT_MS };
-  await run(inBuildNamespace(context.plan, compile), options);
+  await run(inNamespace(namespace, compile), options);
 
   const modules = await Promise.all(
-    kernel.modules.map(async (file) => ({ name: plainName(file), content: await plainModule(file, context.signal) })),
+    [...kernel.modules, ...kernel.vlanModules].map(async (file) => ({
+      name: plainName(file),
+      content: await plainModule(file, context.signal),
+    })),
   );
+  const orderOf = (files: readonly string[]): Buffer => Buffer.from(files.map((one) => `${plainName(one)}\n`).join(""));
   const file = (path: string, content: Buffer, isExecutable: boolean): CpioEntry => ({
     kind: "file",
     path,
@@ -52,7 +57,8 @@ export async function buildGuestImage(context: LabContext): Promise<GuestImage> 
     file("bin/busybox", readFileSync(BUSYBOX), true),
     file("init", readFileSync(join(GUEST_FILES, "init")), true),
     file("guest", readFileSync(program), true),
-    file("modules/order", Buffer.from(modules.map(({ name }) => `${name}\n`).join("")), false),
+    file("modules/order", orderOf(kernel.modules), false),
+    file("modules/vlan-order", orderOf(kernel.vlanModules), false),
     ...modules.map(({ name, content }) => file(`modules/${name}`, content, false)),
   ]);
   writeWhole(image.kernel, readFileSync(kernel.image));

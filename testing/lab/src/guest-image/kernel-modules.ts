@@ -7,6 +7,8 @@ export type GuestKernel = {
   readonly image: string;
   /** Module files in load order. Empty if all drivers are built in. */
   readonly modules: readonly string[];
+  /** The same for a guest that tags its frames. */
+  readonly vlanModules: readonly string[];
 };
 
 /** virtio_pci must be loaded first, because it detects the devices. */
@@ -22,7 +24,9 @@ export function findKernel(boot = "/boot", library = "/lib/modules"): GuestKerne
   for (const version of versions) {
     const folder = join(library, version);
     const modules = loadOrder(folder, [...DRIVERS, ...OPTIONAL_DRIVERS]) ?? loadOrder(folder, DRIVERS);
-    if (modules !== undefined) return { version, image: join(boot, `vmlinuz-${version}`), modules };
+    if (modules === undefined) continue;
+    const vlanModules = loadOrder(folder, ["8021q"]) ?? [];
+    return { version, image: join(boot, `vmlinuz-${version}`), modules, vlanModules };
   }
   const checked = versions.length === 0 ? "no kernel is installed" : `checked: ${versions.join(", ")}`;
   throw new LabError("lab.no-guest-kernel", `No kernel in ${boot} has the virtio drivers a guest needs (${checked})`, {

@@ -67,7 +67,7 @@ export async function hangGuest(
   await requestOfGuest(clientCommand, vm, { line: "hang", silenceS: 2, timeoutMs: GUEST_STATUS_TIMEOUT_MS }, signal);
 }
 
-function readStatus(vm: VmPlan, stdout: string): GuestStatus {
+export function readStatus(vm: Pick<VmPlan, "name" | "console">, stdout: string): GuestStatus {
   const parsed = statusSchema.safeParse(parseJson(stdout));
   if (parsed.success) return parsed.data;
   throw new LabError("lab.guest", `The guest ${vm.name} sent an invalid status line: ${stdout.slice(0, 200)}`, {

@@ -8,7 +8,6 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LabContext } from "../context.ts";
-import { LIBVIRT_ANONYMOUS_CLIENTS_MAX, LIBVIRT_CLIENTS_MAX, LIBVIRT_WORKERS_MAX } from "../limits.ts";
 import { ensureDaemon } from "../process/daemon.ts";
 import { run, runUnchecked } from "../process/run.ts";
 import type { BridgePlan, HostPlan, LabPlan } from "../topology/lab-plan.ts";
@@ -171,9 +170,6 @@ auth_tcp = "none"
   return `${listens}${group}auth_unix_ro = "none"
 auth_unix_rw = "none"
 host_uuid = "${host.uuid}"
-max_clients = ${LIBVIRT_CLIENTS_MAX}
-max_anonymous_clients = ${LIBVIRT_ANONYMOUS_CLIENTS_MAX}
-max_workers = ${LIBVIRT_WORKERS_MAX}
 log_outputs = "2:file:/var/log/libvirt/libvirtd.log"
 `;
 }

@@ -4,16 +4,13 @@
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { LabContext } from "../context.ts";
-import { BUILD_TIMEOUT_MS } from "../limits.ts";
 import { ensureDaemon } from "../process/daemon.ts";
 import { run } from "../process/run.ts";
-import type { CablePlan, LabPlan } from "../topology/lab-plan.ts";
+import type { CablePlan } from "../topology/lab-plan.ts";
+import { ensureProgram } from "./c-program.ts";
 import { turnOffloadOff } from "./links.ts";
-import { inNamespace, inBuildNamespace } from "./namespaces.ts";
-
-const programPath = (plan: LabPlan): string => join(plan.folder, "host/delay");
+import { inNamespace } from "./namespaces.ts";
 
 type DelayedCable = CablePlan & Required<Pick<CablePlan, "latency">>;
 const isDelayed = (cable: CablePlan): cable is DelayedCable => cable.latency !== undefined;
@@ -21,25 +18,18 @@ const isDelayed = (cable: CablePlan): cable is DelayedCable => cable.latency !==
 export async function ensureLatencies(context: LabContext): Promise<void> {
   const far = context.plan.cables.filter(isDelayed);
   if (far.length === 0) return;
-  await buildProgram(context);
-  for (const cable of far) await ensureLatency(context, cable);
+  const program = await ensureProgram(context, "delay");
+  for (const cable of far) await ensureLatency(context, program, cable);
 }
 
-async function buildProgram({ plan, signal }: LabContext): Promise<void> {
-  const path = programPath(plan);
-  if (existsSync(path)) return;
-  mkdirSync(join(plan.folder, "host"), { recursive: true });
-  const source = fileURLToPath(new URL("../../host/delay.c", import.meta.url));
-  await run(inBuildNamespace(plan, ["gcc", "-O2", "-o", `${path}.new`, source]), {
-    signal,
-    timeoutMs: BUILD_TIMEOUT_MS,
-  });
-  await run(["mv", `${path}.new`, path], { signal });
-}
-
-async function ensureLatency(context: LabContext, { a: { node }, mtu, latency }: DelayedCable): Promise<void> {
+async function ensureLatency(context: LabContext, program: string, cable: DelayedCable): Promise<void> {
+  const {
+    a: { node },
+    mtu,
+    latency,
+  } = cable;
   const { ms, devices } = latency;
-  const { plan, signal } = context;
+  const { signal } = context;
   for (const device of devices) {
     const size = mtu === undefined ? [] : ["mtu", String(mtu)];
     await run(["ip", "-n", node.namespace, "link", "set", "dev", device, ...size, "up"], { signal });
@@ -51,7 +41,7 @@ async function ensureLatency(context: LabContext, { a: { node }, mtu, latency }:
   await ensureDaemon(context, {
     node: node.name,
     role,
-    command: inNamespace(node.namespace, [programPath(plan), String(Math.round(ms * 1000)), ...devices]),
+    command: inNamespace(node.namespace, [program, String(Math.round(ms * 1000)), ...devices]),
     logFile,
     isReady: async () => existsSync(logFile) && readFileSync(logFile, "utf8").includes("ready"),
   });

@@ -9,13 +9,13 @@ export function inNamespace(namespace: string, command: readonly string[]): read
 }
 
 /** Runs build tools in a namespace of the lab, so that `down` can end them. */
-export function inBuildNamespace(
-  { san, nodes }: Pick<LabPlan, "san" | "nodes">,
-  command: readonly string[],
-): readonly string[] {
+export const inBuildNamespace = (plan: Pick<LabPlan, "san" | "nodes">, command: readonly string[]): readonly string[] =>
+  inNamespace(buildNamespace(plan), command);
+
+export function buildNamespace({ san, nodes }: Pick<LabPlan, "san" | "nodes">): string {
   const node = san?.node ?? nodes[0];
   if (node === undefined) throw new Error("a lab without a node");
-  return inNamespace(node.namespace, command);
+  return node.namespace;
 }
 
 export function namespaceExists(namespace: string): boolean {

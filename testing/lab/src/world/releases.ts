@@ -106,11 +106,12 @@ export async function ensureReleases(context: LabContext): Promise<void> {
 }
 
 /**
- * Returns the root folder of complete hosts: Debian 13 with systemd, ifupdown, apt and libvirt. Use it read-only. Its
+ * Returns the root folder of complete hosts: Debian with systemd, ifupdown, apt and libvirt. Use it read-only. Its
  * /usr/sbin/policy-rc.d keeps packages from starting services.
  */
-export async function ensureCompleteRoot(options: BuildOptions = {}): Promise<string> {
-  return ensureRoot("trixie", completeRoot(), COMPLETE_PACKAGES, options);
+export async function ensureCompleteRoot(options: BuildOptions = {}, release = "trixie"): Promise<string> {
+  const folder = release === "trixie" ? completeRoot() : cachePath(`complete-${release}`, ...COMPLETE_PACKAGES);
+  return ensureRoot(release, folder, COMPLETE_PACKAGES, options);
 }
 
 /** Builds a Debian root folder with these packages, if it is missing. */
