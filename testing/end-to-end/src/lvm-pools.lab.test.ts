@@ -148,6 +148,8 @@ ${installCountingGuest(first)}; echo '${countingGuestXml(vm, first)}' >/run/${vm
   });
 
   test("the disk of a stopped VM moves from NFS to a logical volume", async () => {
+    // An emulated host needs seconds to read each volume group, and no later test uses this one.
+    for (const host of hosts.lab.topology.hosts) await hosts.lab.on(host, "virsh pool-destroy used");
     await hosts.lab.on("kvm1", `${asQemu} qemu-io -c 'write -P 7 1M 1M' /srv/vms/db1.qcow2`);
     await expectMove("db1", "vg", "/dev/vg/db1");
     expect(await readPattern("/dev/vg/db1")).toContain("read 1048576/1048576 bytes");
