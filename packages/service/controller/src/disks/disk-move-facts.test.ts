@@ -20,6 +20,7 @@ async function factsOf(to: object, { isLocked = false, arriving = [] as readonly
     }),
     storage: () => ({
       signatures: async () => known([]),
+      deviceBytes: async () => known(1_000),
       fileSystemId: async () => known("fast"),
       fileSystemSpace: async () => known({ freeBytes: Infinity }),
     }),
@@ -27,6 +28,7 @@ async function factsOf(to: object, { isLocked = false, arriving = [] as readonly
       describeVm: async () => ({ disks: [{ target: "vda", format: "raw", backing: from }], snapshotCount: 0 }),
       storedDefinition: async () => undefined,
       imageUsers: async () => [],
+      imagesInUse: async () => [],
       roomFor: async () => ({ capacityBytes: 0, availableBytes: 500, hasFile: false }),
     }),
   } as unknown as World;
