@@ -106,7 +106,7 @@ export class Ledger {
     return memory;
   }
 
-  /** A guest that boots after a slow start finds the disk as it is now. */
+  /** Sets the age of the memory to that of the disk, which another copy may have changed during a slow start. */
   readsDisk(vm: VmId, memory: Memory): void {
     const account = this.#account(vm);
     this.#settle(account);
