@@ -125,8 +125,15 @@ function afterSilence(facts: MoveFacts, proof: VlanProof): CheckOutcome {
   return {
     severity: "block",
     message: `${silence}, although its packets leave ${source}: the VM would have no network on ${target}${uncertainty}`,
-    fix: `allow ${network} on ${port}`,
+    fix: `allow ${network} on ${port}${unprovenTagsText(facts, proof)}`,
   };
+}
+
+/** If no frame at all arrives, the tests of the guest's own VLANs prove nothing, although these may be all that it needs. */
+function unprovenTagsText({ vm, guestTraffic }: MoveFacts, { mac }: VlanProof): string {
+  const used = guestTraffic?.find((one) => one.mac === mac)?.vlans;
+  const tags = used?.known === true ? used.value.flatMap(({ vlan, arrives }) => (arrives.known ? [] : [vlan])) : [];
+  return tags.length === 0 ? "" : `; ${vm.name} also needs VLAN ${tags.join(", ")} there, which it tags itself`;
 }
 
 /** QEMU's announcements have no tag, so a trunk without a native VLAN drops them although the guest works. */
