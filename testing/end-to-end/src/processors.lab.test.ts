@@ -7,7 +7,8 @@ import { completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
 import { KvmHosts } from "./testing/kvm-hosts.fixture.ts";
 
 const cores = "<topology sockets='1' cores='2' threads='1'/>";
-const named = "<model>qemu64</model><feature policy='disable' name='svm'/>";
+/** Intel's processors lack svm, and the emulated ones lack cx16. */
+const named = "<model>qemu64</model><feature policy='disable' name='svm'/><feature policy='disable' name='cx16'/>";
 const cpus = [
   "<cpu mode='host-model'/>",
   `<cpu mode='host-model'>${cores}</cpu>`,
@@ -50,9 +51,12 @@ describe.runIf(process.getuid?.() === 0).each(releases)("KVM guests on %s", { ti
       "virsh -c qemu+ssh://root@kvm1/system migrate --live guest qemu+ssh://root@kvm2/system",
     );
     const blocks = checks.filter(({ severity }) => severity === "block").map(({ rule }) => rule);
+    // A defect of some libvirt releases, of which the dry run warns.
+    const hasDefect = virsh.stderr.includes("cmp_legacy");
     expect(blocks, `details: ${linesOf(checks)}\n${virsh.stderr}`).toEqual(
-      virsh.status === 0 ? [] : ["not-migratable"],
+      virsh.status === 0 || hasDefect ? [] : ["not-migratable"],
     );
+    expect(checks.map(({ rule }) => rule)).toEqual(expect.arrayContaining(hasDefect ? ["cpu-threads"] : []));
     expect(checks.find(({ rule }) => rule === "cpu-compatible")).toMatchObject({ severity: "pass" });
   });
 

@@ -69,7 +69,8 @@ echo 'UsePAM no' | write /etc/ssh/sshd_config.d/emulated.conf
 printf '%s\n' '127.0.0.1 localhost' '10.91.10.9 adm' '10.91.10.254 sw' 10.91.10.1{'1 kvm1','2 kvm2','3 kvm3'} | tee "$image/hosts" | write /etc/hosts
 write /etc/resolv.conf </dev/null
 mkdir -p "$root/srv/vms"
-write /srv/export/ipxe.lkrn <"$root/usr/lib/ipxe/ipxe.lkrn"
+# In Debian 12, this is an absolute link.
+inside cat /usr/lib/ipxe/ipxe.lkrn | write /srv/export/ipxe.lkrn
 inside chown -R libvirt-qemu: /srv/export
 # libvirt probes each emulator, and AppArmor compiles each profile. Both are slow under emulation.
 rm -f "$root"/usr/bin/qemu-system-i386 "$root"/etc/libvirt/{qemu/networks/autostart,nwfilter}/* "$root/var/lib/dbus/machine-id"

@@ -80,10 +80,11 @@ export const versionRules: readonly VersionRule[] = [
       accelerator === "kvm" &&
       guestCpu?.mode === "custom" &&
       guestCpu.threadsPerSocket > 1 &&
-      !guestCpu.features.includes("ht"),
+      // QEMU adds both features to such a guest. libvirt lists `cmp_legacy` as disabled if KVM lacks it.
+      (!guestCpu.features.includes("ht") || guestCpu.hiddenFeatures?.includes("cmp_legacy") === true),
     severity: "warn",
     problem:
-      'libvirt there may reject a guest with several CPU threads per socket at the end of the copy ("extra features: ht"); the VM then stays on the source',
+      'libvirt there may reject a guest with several CPU threads per socket at the end of the copy ("extra features: ht", or "missing features: cmp_legacy"); the VM then stays on the source',
     fix: ({ target }) => `upgrade libvirt on ${target} to 11.10 or later`,
     source: "libvirt, NEWS.rst, v11.10.0: Fix incoming migration to QEMU 10.0.0 and newer",
   },

@@ -168,7 +168,7 @@ export const generalTables = {
   releases: {
     "cpu-threads": [
       warn(
-        'KVM guest with a named CPU model and several threads in a socket, to QEMU 10.0 or later with libvirt before 11.10: "extra features: ht"',
+        'KVM guest with a named CPU model and several threads in a socket, to QEMU 10.0 or later with libvirt before 11.10: "extra features: ht", or "missing features: cmp_legacy"',
         "libvirt 11.10 on the target",
       ),
     ],

@@ -24,6 +24,12 @@ export const versionCases = (): readonly CheckCase[] => [
     { ...threads({ features: ["ht"] }), ...to("11.3.0", "10.0.0") },
     "silent",
   ],
+  [
+    "cpu-threads",
+    "KVM lacks cmp_legacy",
+    { ...threads({ features: ["ht"], hiddenFeatures: ["cmp_legacy"] }), ...to("11.3.0", "10.0.0") },
+    "warn",
+  ],
   ["cpu-vmx", "libvirt 9.0 to 10.1", { ...threads({ features: ["vmx"] }), ...to("10.1.0", "8.2.0") }, "warn"],
   ["cpu-vmx", "libvirt 9.0 to 10.2", { ...threads({ features: ["vmx"] }), ...to("10.2.0", "8.2.0") }, "silent"],
   ["virtio-queues", "QEMU 10.0.13 to 11.1.0", { ...from("11.3.0", "10.0.13"), ...to("12.8.0", "11.1.0") }, "warn"],
