@@ -1,6 +1,7 @@
 /** Converts libvirt's errors: an error reply becomes `host.failed`, all others become `host.unreachable`. */
 import { LibvirtError, remoteErrorCode } from "@trunkline/libvirt";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { whyUnknown } from "@trunkline/migration";
+import { TrunklineError } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 
 /** A call has taken too long, although the daemon answers others. Its result is as unknown as after any timeout. */
@@ -11,6 +12,7 @@ export class HostBusyError extends LibvirtError {
   }
 }
 
+/** @throws ReadingDefect if the cause is a defect of our own code. */
 export function hostError(host: HostName, doing: string, cause: unknown): TrunklineError {
   if (cause instanceof TrunklineError) return cause;
   if (cause instanceof LibvirtError && cause.remote !== undefined)
@@ -21,7 +23,7 @@ export function hostError(host: HostName, doing: string, cause: unknown): Trunkl
     });
   const hint = cause instanceof LibvirtError ? { hint: cause.hint } : {};
   const state = cause instanceof HostBusyError ? "busy" : "unreachable";
-  return new TrunklineError("host.unreachable", `${host} is ${state} (could not ${doing}): ${messageOf(cause)}`, {
+  return new TrunklineError("host.unreachable", `${host} is ${state} (could not ${doing}): ${whyUnknown(cause)}`, {
     cause,
     ...hint,
     details: { host },
