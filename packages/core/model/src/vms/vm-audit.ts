@@ -57,7 +57,7 @@ export interface DownVm {
    */
   readonly cause: "silent" | "crash" | "host" | "unknown" | "migration" | "lost-definition";
   readonly since: string | null;
-  /** A second copy of a crashed VM is paused on this host. Absent: there is none. */
+  /** A second copy of the VM is paused on this host. Absent: there is none. */
   readonly pausedOn?: HostName | undefined;
   /** The host no longer has a definition of the VM. */
   readonly isMissing: boolean;

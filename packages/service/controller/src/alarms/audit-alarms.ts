@@ -95,7 +95,12 @@ function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untit
   const { vm, name, host, cause, since, isMissing, crashes, pausedOn } = down;
   const about = { since, vm, host, vms: [name] };
   const start = `Start it${isMissing ? " from its stored definition" : ""} with: ${commandLine`trunkline vm start ${name}`}. Or accept that it is off with: ${commandLine`trunkline failover cancel ${name}`}`;
-  const next = restart === undefined ? start : `It waits for its restart: ${restart.why ?? "it is starting"}`;
+  const second =
+    pausedOn === undefined
+      ? ""
+      : `Another copy is paused on ${pausedOn}, and its memory may be older than the disks. End it first, on that host: ${commandLine`virsh destroy ${vm}`}. `;
+  const next =
+    second + (restart === undefined ? start : `It waits for its restart: ${restart.why ?? "it is starting"}`);
   const alarm = (title: string, why: string): readonly Untitled[] => [
     { ...critical("vm-down", vm), title, why, ...about },
   ];
@@ -105,11 +110,7 @@ function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untit
       return [];
     case "crash": {
       const often = crashes > stopLimits.crashRestarts ? `, ${crashes} times within an hour, so it stays off` : "";
-      const second =
-        pausedOn === undefined
-          ? ""
-          : `Another copy is paused on ${pausedOn}, and its memory may be older than the disks. End it first, on that host: ${commandLine`virsh destroy ${vm}`}. `;
-      const why = `QEMU was killed or the guest panicked${often}. The cause is in libvirt's log of the VM, or in the kernel's log of ${host}. ${second}${next}`;
+      const why = `QEMU was killed or the guest panicked${often}. The cause is in libvirt's log of the VM, or in the kernel's log of ${host}. ${next}`;
       return [{ ...critical("vm-crashed", vm), title: `${name} has crashed on ${host}`, why, ...about }];
     }
     case "host":

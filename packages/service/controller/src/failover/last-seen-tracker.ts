@@ -1,7 +1,7 @@
 /** Stores where each VM was last observed, because the controller may start after a host has failed. */
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { Definitions } from "@trunkline/ports";
-import { areAsKnown, areAsListed, seenSince, withoutEarlierHosts } from "./last-seen.ts";
+import { areAsKnown, areAsListed, seenSince, withSecondCopies, withoutEarlierHosts } from "./last-seen.ts";
 import { afterHostWentDown, msBetween, ran, settledStops } from "./stops.ts";
 import type { HeardEnd, StopFacts } from "./stops.ts";
 
@@ -87,6 +87,8 @@ export class LastSeenTracker {
     }
     const explained = withoutEarlierHosts(this.all(), snapshot);
     if (explained.length > 0) await this.put(explained);
+    const doubled = withSecondCopies(this.all(), snapshot);
+    if (doubled.length > 0) await this.put(doubled);
     for (const { name, reach } of snapshot.hosts)
       if (reach.kind === "unreachable") this.#returning.add(name);
       else if (reach.kind === "up" && !failing.has(name) && this.#returning.delete(name)) this.#version += 1;

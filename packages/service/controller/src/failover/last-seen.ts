@@ -1,5 +1,5 @@
 /** Determines where each VM was last observed, whether it ran, and why it has stopped. Pure. */
-import { vmSummaryOf } from "@trunkline/model";
+import { grouped, vmSummaryOf } from "@trunkline/model";
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { afterStop, isStartingUp, ran, stoppedBy } from "./stops.ts";
 import type { HeardEnd } from "./stops.ts";
@@ -102,6 +102,33 @@ export function withoutEarlierHosts(records: readonly LastSeenVm[], { hosts, vms
   });
 }
 
+/** Returns the records that have got a paused second copy, or whose two copies a person has sorted out. */
+export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }: Snapshot): readonly LastSeenVm[] {
+  const isPaused = ({ power, reason }: VmObservation): boolean => power === "paused" && reason === "user";
+  if (!vms.some(isPaused) && records.every(({ secondCopy }) => secondCopy === undefined)) return [];
+  const observed = grouped(
+    vms.filter(({ isLastSeen }) => !isLastSeen),
+    ({ id }) => id,
+  );
+  return records.flatMap((record) => {
+    const { id, secondCopy: known } = record;
+    const copies = observed.get(id) ?? [];
+    const [first, second] = [copies.find(({ power }) => power === "running"), copies.find(isPaused)];
+    if (first !== undefined && second !== undefined) {
+      const secondCopy = { host: second.host, firstHost: first.host };
+      return known?.host === second.host && known.firstHost === first.host ? [] : [{ ...record, secondCopy }];
+    }
+    if (known === undefined) return [];
+    const isGone =
+      hosts.some(({ name, reach }) => name === known.host && reach.kind === "up") &&
+      !copies.some((copy) => copy.host === known.host && isPaused(copy));
+    const isChosen = copies.some(
+      ({ host, reason }) => host === known.firstHost && (reason === "destroyed" || reason === "shutdown"),
+    );
+    return isGone || isChosen ? [{ ...record, secondCopy: undefined }] : [];
+  });
+}
+
 export const areAsKnown = (vms: readonly VmObservation[], known: ReadonlyMap<VmId, LastSeenVm>): boolean =>
   vms.length === known.size &&
   vms.every((vm) => {
@@ -127,11 +154,11 @@ function copyThatCounts(
   if (running.length > 0) return running.find(atHome) ?? running[0];
   if (isOpen && before !== undefined && shouldRun(before)) return undefined;
   const paused = copies.find(({ power, reason }) => power === "paused" && reason !== "migration");
-  // A second copy that somebody has paused does not replace the one that has crashed.
+  // A second copy that somebody has paused or is starting does not replace the one that has crashed.
   const home = copies.find(atHome);
   const hasCrashed =
     before !== undefined && (ran(before) ? home?.reason === "crashed" : before.stop?.cause === "crash");
-  if (hasCrashed && home !== undefined && paused?.reason === "user") return home;
+  if (hasCrashed && home !== undefined && paused !== undefined) return home;
   // The VM may have migrated to a host that failed right afterwards. Definitions on other hosts are older.
   return paused ?? home ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
 }
@@ -153,7 +180,7 @@ function stopOf(vm: VmObservation, before: LastSeenVm, end: HeardEnd | undefined
 
 const seenOf = (vm: VmObservation, before: LastSeenVm | undefined, end: HeardEnd | undefined): LastSeenVm => ({
   ...vmSummaryOf(vm),
-  ...(before && { ...stopOf(vm, before, end), endedCopy: before.endedCopy }),
+  ...(before && { ...stopOf(vm, before, end), endedCopy: before.endedCopy, secondCopy: before.secondCopy }),
   vcpus: vm.vcpus,
   startsWithHost: before?.startsWithHost ?? false,
   // A migration may have copied autostart, until the new host is asked. A transient VM cannot have autostart.

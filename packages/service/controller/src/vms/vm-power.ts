@@ -240,7 +240,7 @@ export class VmPower {
     if (crashed !== undefined)
       throw new TrunklineError(
         "vm.in-doubt",
-        `${copy.name} also ran on ${crashed.host} until it crashed there, so the paused memory may be older than its disks`,
+        `${copy.name} also ran on ${crashed.host} until it stopped there, so the paused memory may be older than its disks`,
         { hint: `End the paused copy, and start the VM again: ${commandLine`trunkline vm power-off ${copy.name}`}` },
       );
     await this.#asOnlyWriter(copy, async () => await hypervisor.resume(vm, signal), signal);

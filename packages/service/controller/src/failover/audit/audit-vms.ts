@@ -102,19 +102,25 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
   const waiting = new Set(restarts.flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm])));
   const moving = new Set(moves.map(({ vm }) => vm));
   return records.flatMap((record): readonly DownVm[] => {
-    const { id: vm, name, host } = record;
+    const { id: vm, name, secondCopy } = record;
+    const host = secondCopy?.host === record.host ? secondCopy.firstHost : record.host;
     const reach = reaches.get(host);
     const all = copies.get(vm) ?? [];
     const crashedOn = record.stop?.cause === "crash" ? record.stop.host : undefined;
     const second =
-      crashedOn && all.find((copy) => copy.host !== host && copy.power === "paused" && copy.reason === "user");
+      (crashedOn ?? secondCopy) &&
+      all.find((copy) => copy.host !== host && copy.power === "paused" && copy.reason === "user");
     const active = all.filter((copy) => copy !== second);
     if (reach === undefined || active.some((copy) => mayWrite(copy) || copy.power === "crashed")) return [];
     // Both copies of a migration are paused during its switchover.
     const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
     const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
     const isAwaited = waiting.has(vm) || (reach.kind === "up" && returning.has(host) && !moving.has(vm));
-    const found = causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited });
+    // The record follows the paused copy when the host of the first one fails.
+    const found: Pick<DownVm, "cause" | "since"> | undefined =
+      second?.host === record.host
+        ? { cause: "host", since: null }
+        : causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited });
     if (found === undefined) return [];
     const place = found.cause === "migration" ? (active[0]?.host ?? host) : (crashedOn ?? host);
     const paused = second === undefined ? {} : { pausedOn: second.host };

@@ -238,6 +238,23 @@ it.each(["automatic", "manual"] as const)(
   },
 );
 
+it("a paused second copy does not hide that the first was lost with its host", async () => {
+  await phasesOf(
+    async (played) => {
+      const { cluster } = played;
+      cluster.outsider.startOldDefinition("web1", "h2");
+      await wait(played, 4);
+      await cluster.connect("virsh").world.hypervisor(hostName("h2")).suspend?.(cluster.vm("web1").id, never);
+      await wait(played, 15);
+      cluster.turnOff("h1");
+      await wait(played, 120);
+      const why = expect.stringContaining("Another copy is paused on h2") as string;
+      expect(await vmAlarms(played)).toContainEqual(expect.objectContaining({ kind: "vm-down", vms: ["web1"], why }));
+    },
+    { automation: "automatic" },
+  );
+});
+
 it.each([
   [true, ["h1"]],
   [false, []],
