@@ -3,6 +3,7 @@ export type { ContractClause, ContractHarness } from "./clause.ts";
 export { diskContract } from "./disk-contract.ts";
 export type { DiskClause, DiskHarness } from "./disk-contract.ts";
 export { evpnContract } from "./evpn-contract.ts";
+export { framesContract } from "./frames-contract.ts";
 export { hostPortsContract } from "./host-ports-contract.ts";
 export type { HostPortsHarness } from "./host-ports-contract.ts";
 export { hypervisorContract } from "./hypervisor-contract.ts";

@@ -1,3 +1,4 @@
+import { agreementRun } from "./agreement-run.ts";
 import { answersRun } from "./answers-run.ts";
 import { crashRun } from "./crash-run.ts";
 import { cutOffRun } from "./cut-off-run.ts";
@@ -24,6 +25,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
     seed % 2 === 0 ? await outsiderRun(seed, true) : await failoverRun(seed, { hasLargeVms: true }),
   "live-anywhere": lifeRun,
   "cut-anywhere": cutOffRun,
+  "agree-anywhere": agreementRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "copy-anywhere": async (seed) => await diskRun(seed, drawCopyScenario(seed)),
   "update-anywhere": async (seed) => await updateRun(seed),

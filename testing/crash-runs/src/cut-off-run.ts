@@ -2,26 +2,16 @@
  * Load balancing and standby work behind a switch that nobody has added, and whose ports lack VLANs. Some hosts have no
  * shell or no tcpdump, and controllers die in their migrations. No VM may stay cut off, and a host may cut off only one at a time.
  */
-import { readConfig } from "@trunkline/config";
-import { Service } from "@trunkline/controller";
 import { messageOf } from "@trunkline/model";
-import {
-  SeededRandom,
-  SimulatedCluster,
-  VirtualClock,
-  oneSwitch,
-  storeOfProcess,
-  withoutSwitches,
-} from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, VirtualClock, oneSwitch } from "@trunkline/simulator";
 import type { ClusterSpec, SimulatedProcess } from "@trunkline/simulator";
 import type { OpenStore } from "@trunkline/store";
-import { limits } from "./limits.ts";
 import { paths, provenRecord } from "./power-scenario.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun, Stage } from "./run-log.ts";
+import { defaultSettings, startService } from "./start-service.ts";
 import { danglingNames, withOtherBridge } from "./other-names.ts";
 
-const defaults = readConfig();
 const [migrationVlan, vlans] = [20, [30, 31, 32]];
 const [runS, longestCutS, deaths] = [360, 300, 3];
 const never = new AbortController().signal;
@@ -124,18 +114,12 @@ async function watch(stage: Stage, { vms }: ClusterSpec, first: OpenStore): Prom
 
 function startController({ cluster, run }: Stage, store: OpenStore): SimulatedProcess {
   run.lives += 1;
-  const process = cluster.connect(`controller-${run.lives}`);
-  const service = new Service({
-    world: withoutSwitches(process.world),
-    store: storeOfProcess(store, process, {}),
-    as: "service",
-    observeIntervalMs: limits.simulatedObserveMs,
-    maxMoves: limits.simulatedMoves,
-    network: defaults.network,
-    balance: { ...defaults.balance, automation: "full", intervalMs: 20_000, watchMs: 20_000 },
-    power: { ...defaults.power, automation: "automatic", intervalMs: 20_000, sleepWindowMs: 60_000 },
+  const { process, started } = startService(cluster, store, {
+    name: `controller-${run.lives}`,
+    balance: { ...defaultSettings.balance, automation: "full", intervalMs: 20_000, watchMs: 20_000 },
+    power: { ...defaultSettings.power, automation: "automatic", intervalMs: 20_000, sleepWindowMs: 60_000 },
     log: { info: (text) => run.log(text), warn: (text) => run.log(text) },
   });
-  service.start().catch((error: unknown) => run.violate("unsettled", messageOf(error)));
+  started.catch((error: unknown) => run.violate("unsettled", messageOf(error)));
   return process;
 }

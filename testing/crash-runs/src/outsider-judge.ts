@@ -77,7 +77,8 @@ export class OutsiderJudge {
     this.fates = new VmFates(cluster, nowMs);
     for (const host of cluster.hosts) {
       host.onStart = (copy, starter) => this.#judgeStart(copy, starter);
-      host.onStop = (copy, ending) => this.#judgeStop(copy, ending);
+      host.onKill = (copy, ending) => this.#judgeKill(copy, ending);
+      host.onStop = (copy, ending) => this.fates.stopped(copy, ending);
       const supply = cluster.supply(host.name);
       supply.excuse = `${host.name} was fenced`;
       supply.onOff = () => this.#judgeCut(host);
@@ -233,14 +234,15 @@ export class OutsiderJudge {
       this.#violate("chased", `${vm.name} starts on ${host.name} while the site shuts down`);
   }
 
-  #judgeStop(copy: Copy, ending: Ending): void {
+  /** A copy that is still starting has never run, so its end loses nothing. */
+  #judgeKill(copy: Copy, ending: Ending): void {
     const { vm, host } = copy;
-    const others = this.fates.copies().filter((other) => other.vm.id === vm.id);
+    const others = this.fates.copies().filter((other) => other !== copy && other.vm.id === vm.id);
     const isLeftByMigration =
       !hasGuest(copy) || copy.reason === "migration" || others.some(({ memory }) => memory.start === copy.memory.start);
-    this.fates.stopped(copy, ending);
     if (ending.reason !== "destroyed" || ending.isByOutsider === true || isLeftByMigration) return;
     this.#run.event("copy ended by Trunkline", `${vm.name} on ${host.name}`);
+    if (copy.reason === "starting-up") return;
     if (!others.some(({ power }) => power === "running"))
       this.#violate("ended", `Trunkline ends ${vm.name} on ${host.name}, which runs nowhere else`);
     else if (!this.#restartedAway.has(keyOf(vm.id, host)))

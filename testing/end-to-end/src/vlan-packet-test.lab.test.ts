@@ -1,16 +1,18 @@
 /**
  * Removes and adds the VM's VLAN on the switch port of the target in random order, with Open vSwitch and with Linux bridges.
- * Every dry run must report the current state. If the VLAN is removed during the copy, the report must contain that the VM
- * is unreachable.
+ * Every dry run must report the current state. If the VLAN is removed during a long copy, the VM must stay. After a short
+ * one, the report must contain that the VM is unreachable.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
+import { Session } from "./testing/session.fixture.ts";
 
 /** Number of dry runs with and without the VLAN. `TRUNKLINE_TRIES=20` is a long test. */
 const tries = Number(process.env["TRUNKLINE_TRIES"] ?? 3);
@@ -78,7 +80,29 @@ describe.runIf(process.getuid?.() === 0).each(makes)("with $make", ({ topology, 
     triesMs,
   );
 
-  test("a migration reports the VM as unreachable if its VLAN is removed during the copy", async () => {
+  test("a VM stays and keeps its session if its VLAN is removed halfway through a copy of a minute", async () => {
+    await carry(true);
+    const { predicted } = (await migrate("--dry-run").ended).json as MoveReport;
+    const session = new Session(lab, vm);
+    try {
+      await session.echoed();
+      const rate = Math.ceil(((predicted?.bytes ?? 0) * 8) / 60e6);
+      const move = migrate("--rate", `${rate}M`, "--mode", "precopy", "--transport", "plain", "--max-downtime", "20s");
+      await move.says(/copying/);
+      await pause(30_000);
+      await carry(false);
+      const { json, stderr } = await move.ended;
+      expect(json, `it said:\n${stderr}`).toMatchObject({
+        outcome: "cancelled",
+        failure: { code: "move.network-lost" },
+      });
+      await session.echoed();
+    } finally {
+      session.close();
+    }
+  });
+
+  test("a migration reports the VM as unreachable if its VLAN is removed during a short copy", async () => {
     await carry(true);
     // Slow enough that the VLAN is removed before the switch-over.
     const move = migrate("--rate", "300M");

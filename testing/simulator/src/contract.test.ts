@@ -4,12 +4,14 @@ import type { ContractHarness, PowerHarness } from "@trunkline/contracts";
 import {
   diskContract,
   hostEnvironmentContract,
+  framesContract,
   hostPortsContract,
   hypervisorContract,
   powerContract,
   transferContract,
   vmPowerContract,
 } from "@trunkline/contracts";
+import { oneSwitch } from "./cluster/one-switch.ts";
 import { h1, h2, stageOf, twoHosts } from "./cluster/cluster.fixture.ts";
 import type { Stage } from "./cluster/cluster.fixture.ts";
 
@@ -104,6 +106,18 @@ describe("the operating system of a simulated host", () => {
     const { world: ports } = cluster.connect("c1");
     const images = ["/srv/san/vm2.qcow2", "/srv/san/vm3.qcow2"] as const;
     await clock.run(check({ ports, host: h1, silentHost: h2, folder: "/srv/san", images, vm: cluster.vm("vm1").id }));
+    expect(cluster.violations()).toEqual([]);
+  });
+});
+
+describe("the frames of simulated hosts", () => {
+  it.each(framesContract)("$duty", async ({ check }) => {
+    const { cluster, clock } = stageOf({ ...twoHosts(), ...oneSwitch(["h1", "h2"], 1e9) });
+    const { world } = cluster.connect("c1");
+    const [sender, listener] = [world.packets(h1), world.packets(h2)];
+    if (sender === undefined || listener === undefined) throw new Error("the hosts have no shell");
+    const cut = (): void => cluster.outsider.setTrunk("s1", "to-h2", []);
+    await clock.run(check({ sender, listener, device: "up0", clock, cut }));
     expect(cluster.violations()).toEqual([]);
   });
 });

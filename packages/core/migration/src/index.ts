@@ -11,12 +11,13 @@ export { heldBlocks, isConclusive, rulesInDoubt } from "./checks/held-blocks.ts"
 export type { EarlierChecks } from "./checks/held-blocks.ts";
 export * from "./checks/known.ts";
 export { withConnectedNics } from "./checks/network/nic-attachment.ts";
-export { networkChoicesOf } from "./checks/network/network-mapping.ts";
+export { isProvenSame, networkChoicesOf } from "./checks/network/network-mapping.ts";
 export { tagsOnCables } from "./checks/network/nic-bridge.ts";
 export {
   networksOffered,
   whyNotConnectable,
   whyNotOffered,
+  whyUnlisted,
   withArrivingNics,
   withNamesOf,
 } from "./renames/network-renames.ts";
@@ -24,7 +25,15 @@ export { planImages } from "./renames/image-renames.ts";
 export type { ImageFacts, PlannedImages, RequestedNames } from "./renames/image-renames.ts";
 export { planRenames } from "./renames/plan-renames.ts";
 export type { PlannedRenames } from "./renames/plan-renames.ts";
-export { bridgeOfNic, networkOfNic, pathMtuOf, standardMtu, withVlans } from "./checks/network/nic-facts.ts";
+export {
+  bridgeOfNic,
+  endsAtHost,
+  lacksUplink,
+  networkOfNic,
+  pathMtuOf,
+  standardMtu,
+  withVlans,
+} from "./checks/network/nic-facts.ts";
 export type * from "./checks/network/nic-facts.ts";
 export type * from "./firewall/rules.ts";
 export { attachmentsOf, nicUplinks } from "./checks/network/nic-uplinks.ts";
@@ -82,6 +91,8 @@ export * from "./checks/network/regular-tests.ts";
 export { isRouted } from "./checks/network/vlan-verdict.ts";
 export * from "./matrix/host-groups.ts";
 export * from "./matrix/matrix-cell.ts";
+export * from "./matrix/observations.ts";
+export * from "./matrix/observed-moves.ts";
 export * from "./matrix/used-networks.ts";
 export { bridgesForward, portWaitMsOf } from "./checks/network/bridge-path.ts";
 export { migrationNetwork } from "./checks/network/migration-network.ts";

@@ -219,6 +219,11 @@ export const errorTable = {
       "The migration was cancelled, because the target could no longer read the VM's disks. The VM still runs on its source host.",
     hint: "Check the storage network and the mounts of the target.",
   },
+  "move.network-lost": {
+    meaning:
+      "The migration was cancelled, because a network of the VM no longer reached the target. The VM still runs on its source host.",
+    hint: "Find the fault with: trunkline network check",
+  },
   "move.stalled": {
     meaning:
       "The migration was cancelled, because no data was copied for two minutes. The VM still runs on its source host.",

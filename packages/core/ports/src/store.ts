@@ -7,7 +7,14 @@
  * 3. Opening a second writer fails with `store.locked` and names the current writer. A dead writer is replaced.
  */
 import type { FabricPort, Link } from "@trunkline/fabric";
-import type { DiskMoveState, EarlierChecks, MoveEvent, MoveState, NetworkTest } from "@trunkline/migration";
+import type {
+  DiskMoveState,
+  EarlierChecks,
+  MoveEvent,
+  MoveState,
+  NetworkTest,
+  Observation,
+} from "@trunkline/migration";
 import type {
   AlarmRecord,
   Automation,
@@ -148,9 +155,11 @@ export interface DeviceReading {
   readonly cables?: readonly Link[];
   /** The sampled traffic of the VMs on a host. */
   readonly traffic?: readonly TrafficHistory[];
-  /** The networks that did not reach a host in its last test, by their ID. */
-  readonly missingNetworks?: Readonly<Record<string, NetworkTest>>;
-  /** Blocks about the network of a host, by the ID of the VM that was checked. */
+  /** The losses and blocks that nothing has disproved at a host. */
+  readonly observations?: readonly Observation[];
+  /** Schema 26 and earlier: the networks that did not reach a host in its last test, by their ID. */
+  readonly missingNetworks?: Readonly<Record<string, NetworkTest & { readonly group?: string }>>;
+  /** Schema 26 and earlier: blocks about the network of a host, by the ID of the VM that was checked. */
   readonly blocks?: Readonly<Record<string, EarlierChecks>>;
 }
 

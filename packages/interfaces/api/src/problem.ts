@@ -93,6 +93,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "move.deadline": 409,
   "move.endless": 409,
   "move.storage-lost": 409,
+  "move.network-lost": 409,
   "move.stalled": 409,
   "move.too-late": 409,
   "move.not-waiting": 409,

@@ -33,7 +33,7 @@ import {
   restartsNothing,
 } from "./default-settings.ts";
 import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
-import { VlanProofCache } from "./facts/network/vlan-proof-cache.ts";
+import { PacketTests } from "./facts/network/packet-tests.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
 import { Failover } from "./failover/failover.ts";
@@ -182,7 +182,7 @@ export class Service implements ControlPlane {
     const unfinished = new UnfinishedMoves();
     const batches = new RunningBatches();
     const dirtyRate = new DirtyRateWatch(world);
-    const vlanProofs = new VlanProofCache(world, world.knowledge);
+    const vlanProofs = new PacketTests(world, world.knowledge.networks);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
     const balanceSettings = options.balance ?? manualBalance;
@@ -275,10 +275,12 @@ export class Service implements ControlPlane {
       world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
       isObsolete: async (request) => await this.balance.isObsolete(request),
+      setNames: async (...words) => await hosts.setNames(...words),
       settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {
         if (request.manager === undefined) void failover.moved(report, request);
         cutOffVms.note(report, request);
+        if (report.reached === false) this.readiness.testAgain(request.target);
         effects.note(report);
         options.onReport?.(report);
       },
@@ -624,6 +626,10 @@ export class Service implements ControlPlane {
     hostEvents.listen(({ host, event }) => definitions.heard(host, event));
     hostEvents.listen(({ host, event }) => failover.onHostEvent(host, event));
     definitions.imagesChanged.listen(({ id, host }) => failover.disks.outdate(host, id));
+    world.knowledge.networks.changed.listen(() => {
+      this.fabric.outdate();
+      alarms.checkNow();
+    });
     failover.audits.worsened.listen(() => alarms.checkNow());
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
@@ -668,7 +674,7 @@ export class Service implements ControlPlane {
         if (event.reach.kind !== "up") continue;
         queue.hostCameBack(event.host);
         diskQueue.heard(event.host);
-        this.readiness.hostCameBack(event.host);
+        this.readiness.testAgain(event.host);
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
         this.#parts.definitions.hostCameBack();

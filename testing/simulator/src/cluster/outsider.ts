@@ -10,6 +10,7 @@ import type { Vm } from "../host/vm.ts";
 import { pace } from "../limits.ts";
 
 interface Cluster {
+  readonly hosts: readonly Host[];
   host(name: string): Host;
   supply(host: string): PowerSupply;
   vm(name: string): Vm;
@@ -27,6 +28,14 @@ export class Outsider {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+  }
+
+  /** Lets a port of a switch carry exactly these VLANs. */
+  setTrunk(device: string, port: string, trunks: readonly number[]): void {
+    for (const bridge of this.#cluster.hosts[0]?.shared.network.devices.get(device)?.bridges ?? [])
+      bridge.ports = bridge.ports.map((one) =>
+        one.name === port ? { ...one, vlans: { kind: "trunk", trunks } } : one,
+      );
   }
 
   /** Like `virsh start`. @returns why the host refuses; undefined if the VM runs. */

@@ -100,6 +100,8 @@ export class Host {
   onStart: ((copy: Copy, starter: Starter) => boolean) | undefined;
   /** Called after a copy has ended. */
   onStop: ((copy: Copy, ending: Ending) => void) | undefined;
+  /** Called when the signal is sent. QEMU may need minutes to exit. */
+  onKill: ((copy: Copy, ending: Ending) => void) | undefined;
   readonly descriptions = new Map<VmId, Descriptions>();
   /** Copies for stopped VMs by their ID. Undefined: the ID was ended before its copy began. */
   /** Stopped VMs whose definition is on its way to another host. The job of each ends with its connection. */
@@ -257,6 +259,7 @@ export class Host {
 
   /** Like `end`, but libvirt lists the VM until QEMU has freed its memory. The guest stops at once. */
   kill(copy: Copy, how: string, ending: Ending): void {
+    this.onKill?.(copy, ending);
     if (copy.vm.exitMs === 0) return this.end(copy, how, ending);
     this.shared.ledger.pauses(copy.vm.id, copy.memory);
     this.shared.disks.pauses(copy.disks.values());
@@ -345,8 +348,8 @@ export class Host {
     if (reason === "migrated" || reason === "postcopy") this.#announce(copy, pace.announceMs);
   }
 
-  announceAgain(copy: Copy): void {
-    this.#announce(copy, pace.announceMs);
+  announceAgain(copy: Copy, rounds?: "once"): void {
+    this.#announce(copy, rounds === "once" ? [0] : pace.announceMs);
   }
 
   becomes(copy: Copy, reason: PowerReason): void {
@@ -636,7 +639,8 @@ export class Host {
       this.shared.timers.after(ms + pace.wireMs, () => {
         if (!copy.isAlive || copy.power !== "running") return;
         copy.vm.nics.forEach((nic, at) => {
-          for (const vlan of nic.vlans) this.shared.network.learn(this.name, copy.ports[at] ?? "", nic.mac, vlan);
+          for (const vlan of nic.vlans.length > 0 ? nic.vlans : [0])
+            this.shared.network.announce(this.name, copy.ports[at] ?? "", nic.mac, vlan);
         });
         this.shared.ledger.announced(copy.vm.id);
       });

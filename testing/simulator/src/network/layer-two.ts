@@ -2,10 +2,10 @@
  * The simulated layer-2 network: devices with bridges and ports, links, and MAC tables that learn from frames. The
  * virtual switch of a host is a device with the host's name.
  */
-import { carries } from "@trunkline/fabric";
+import { carries, pvidOf, tagSent } from "@trunkline/fabric";
 import type { FabricPort } from "@trunkline/fabric";
 import { assert } from "@trunkline/model";
-import type { FrameExchange, LabelledFrame, MacEntry } from "@trunkline/ports";
+import type { MacEntry, TestFrame } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Wire } from "./wire.ts";
 import { VmFlows } from "./vm-flows.ts";
@@ -25,6 +25,11 @@ export interface Link {
   isUp: boolean;
 }
 
+/** A frame at a device of a host. */
+export interface SeenFrame extends TestFrame {
+  readonly direction: "in" | "out";
+}
+
 interface End {
   readonly device: string;
   readonly port: string;
@@ -38,8 +43,8 @@ export class LayerTwo {
   /** Device of the VMs' clients; undefined: VM traffic uses no links. */
   clientsAt: string | undefined;
   readonly flows: VmFlows;
-  /** The frames that each running capture of a host has received. */
-  readonly listeners = new Map<string, Set<LabelledFrame[]>>();
+  /** The running captures of each host. */
+  readonly listeners = new Map<string, Set<(frame: SeenFrame) => void>>();
   readonly #wire: Wire;
   readonly #traffic = new Map<string, { readonly wires: readonly number[]; readonly bps: number }>();
   readonly #paths = new Map<string, { readonly from: End; readonly to: End; readonly link: Link }[]>();
@@ -109,29 +114,39 @@ export class LayerTwo {
     return this.#bridge(device, bridge) !== undefined;
   }
 
-  /** Floods a frame from `mac`, so that every device that receives the frame learns the port towards this address. */
-  learn(device: string, port: string, mac: string, vlan: number): void {
-    const learnAt = (at: string, by: string): void => {
-      this.devices.get(at)?.macs.set(`${mac} ${vlan}`, { mac, vlan, port: by });
-    };
-    learnAt(device, port);
-    this.#flood(device, vlan, (hop) => {
-      learnAt(hop.to.device, hop.to.port);
-    });
+  /** Floods a broadcast of a VM. Every device that receives it learns the port towards the VM. */
+  announce(host: string, port: string, mac: string, vlan: number): void {
+    this.devices.get(host)?.macs.set(`${mac} ${vlan}`, { mac, vlan, port });
+    this.#show(host, { device: port, direction: "in", mac, tags: [] });
+    for (const { from, link } of this.#paths.get(host) ?? [])
+      if (link.isUp && this.#carries(from, vlan))
+        this.#show(host, { device: from.port, direction: "out", mac, tags: this.#tagsAt(from, vlan) });
+    this.#flood(host, vlan, ({ to }) => this.#arrive(to, vlan, { mac, tags: [] }));
   }
 
-  /** Floods a frame that leaves a host through this port. Hosts that listen receive it. */
-  broadcast(host: string, { device: port, tags, label, mac }: FrameExchange["frames"][number]): void {
-    const first = this.#paths.get(host)?.find(({ from }) => from.port === port);
-    const [vlan = 0] = tags;
-    if (first === undefined || !first.link.isUp || !this.#carries(first.to, vlan)) return;
-    const arrive = ({ to }: { readonly to: End }): void => {
-      if (to.device === host) return;
-      this.devices.get(to.device)?.macs.set(`${mac} ${vlan}`, { mac, vlan, port: to.port });
-      for (const frames of this.listeners.get(to.device) ?? []) frames.push({ device: to.port, tags, label });
-    };
+  /** Floods a frame that leaves a host through this port. No bridge forwards a frame that exceeds its MTU. */
+  broadcast(host: string, frame: TestFrame): void {
+    const first = this.#paths.get(host)?.find(({ from }) => from.port === frame.device);
+    if (first?.link.isUp !== true) return;
+    const [tag, ...inner] = frame.tags;
+    const own = this.#portAt(first.from)?.port;
+    const vlan = tag ?? (own && pvidOf(own.vlans)) ?? 0;
+    const fits = (end: End): boolean => (this.#portAt(end)?.mtu ?? 0) >= (frame.bytes ?? 0);
+    this.#show(host, { ...frame, direction: "out" });
+    if (!this.#carries(first.to, vlan) || !fits(first.to)) return;
+    const arrive = ({ to }: { readonly to: End }): void => this.#arrive(to, vlan, { ...frame, tags: inner });
     arrive(first);
-    this.#flood(first.to.device, vlan, arrive);
+    this.#flood(first.to.device, vlan, arrive, false, (to) => to.device !== host && fits(to));
+  }
+
+  /** True if the host's VLAN has a VM or a client behind another device. Such a network is never silent. */
+  hasMembers(host: string, vlan: number): boolean {
+    let isFound = false;
+    this.#flood(host, vlan, ({ to }) => {
+      const ports = (this.devices.get(to.device)?.bridges ?? []).flatMap((bridge) => bridge.ports);
+      isFound ||= ports.some(({ name, vlans }) => name !== to.port && vlans.kind === "access" && vlans.tag === vlan);
+    });
+    return isFound;
   }
 
   /** True if the host has links, and none of them carries the VLAN. */
@@ -183,13 +198,14 @@ export class LayerTwo {
     vlan: number | undefined,
     visit: (hop: { readonly from: End; readonly to: End; readonly link: Link }) => void,
     includesDown = false,
+    admits: (end: End) => boolean = () => true,
   ): void {
     const visited = new Set([from]);
     const open = [from];
     for (let at = open.shift(); at !== undefined; at = open.shift()) {
       assert(visited.size <= limits.devicesVisited, "a flood visits a bounded number of devices");
       for (const hop of this.#paths.get(at) ?? []) {
-        if (visited.has(hop.to.device) || !(hop.link.isUp || includesDown)) continue;
+        if (visited.has(hop.to.device) || !(hop.link.isUp || includesDown) || !admits(hop.to)) continue;
         if (vlan !== undefined && !(this.#carries(hop.from, vlan) && this.#carries(hop.to, vlan))) continue;
         visited.add(hop.to.device);
         visit(hop);
@@ -198,12 +214,35 @@ export class LayerTwo {
     }
   }
 
+  #arrive(end: End, vlan: number, frame: Omit<TestFrame, "device">): void {
+    const { device, port } = end;
+    this.devices.get(device)?.macs.set(`${frame.mac} ${vlan}`, { mac: frame.mac, vlan, port });
+    if ((this.listeners.get(device)?.size ?? 0) === 0) return;
+    this.#show(device, { ...frame, device: port, direction: "in", tags: [...this.#tagsAt(end, vlan), ...frame.tags] });
+  }
+
+  #show(host: string, frame: SeenFrame): void {
+    for (const listener of this.listeners.get(host) ?? []) listener(frame);
+  }
+
+  /** Both ends of a simulated link agree on the tags. */
+  #tagsAt(end: End, vlan: number): readonly number[] {
+    const port = this.#portAt(end)?.port;
+    const tag = (port && tagSent(port.vlans, vlan)) ?? 0;
+    return tag === 0 ? [] : [tag];
+  }
+
   #carries(end: End, vlan: number): boolean {
-    for (const { ports } of this.devices.get(end.device)?.bridges ?? []) {
+    const port = this.#portAt(end)?.port;
+    return port !== undefined && carries(port.vlans, vlan) === "yes";
+  }
+
+  #portAt(end: End): { readonly port: FabricPort; readonly mtu: number } | undefined {
+    for (const { ports, mtu } of this.devices.get(end.device)?.bridges ?? []) {
       const port = ports.find(({ name }) => name === end.port);
-      if (port !== undefined) return carries(port.vlans, vlan) === "yes";
+      if (port !== undefined) return { port, mtu: port.mtu ?? mtu };
     }
-    return false;
+    return undefined;
   }
 
   #bridge(device: string, bridge: string): Device["bridges"][number] | undefined {

@@ -11,7 +11,7 @@ const clientAddress = "198.51.100.7";
 interface Switches {
   readonly clientsAt: string | undefined;
   path(from: string, to: string, vlan: undefined): { readonly wires: readonly number[] } | undefined;
-  learn(device: string, port: string, mac: string, vlan: number): void;
+  announce(device: string, port: string, mac: string, vlan: number): void;
 }
 
 interface Talk {
@@ -51,7 +51,7 @@ export class VmFlows {
   /** Returns the exact traffic of the VM's first NIC. The switches learn the router from its answers. */
   sample(vm: Vm): readonly SampledFlow[] {
     const { clientsAt } = this.#network;
-    if (clientsAt !== undefined) this.#network.learn(clientsAt, "router", routerMac, vlanOf(vm) ?? 0);
+    if (clientsAt !== undefined) this.#network.announce(clientsAt, "router", routerMac, vlanOf(vm) ?? 0);
     const peers = (this.#talks.get(vm) ?? []).map(({ peer, bps }) => ({
       peerMac: vlanOf(peer) === vlanOf(vm) ? (peer.nics[0]?.mac ?? "") : routerMac,
       peerAddress: addressOf(peer),

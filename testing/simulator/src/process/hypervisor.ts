@@ -481,12 +481,12 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     };
   }
 
-  async announce(vm: VmId, signal: AbortSignal): Promise<void> {
+  async announce(vm: VmId, signal: AbortSignal, rounds?: "once"): Promise<void> {
     await this.#act({ name: "announce", doing: "announce the VM", vm, signal }, (host, answer) => {
       const copy = host.copies.get(vm);
       if (copy === undefined) answer.refuse(noDomain(vm), noDomainCode);
       else {
-        host.announceAgain(copy);
+        host.announceAgain(copy, rounds);
         answer.done(undefined);
       }
     });

@@ -29,9 +29,7 @@ export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): Stat
   const [first, ...more] = missingNetworks(gaps.matrix);
   if (first !== undefined)
     return {
-      ...badVerdict(
-        `${first.label} does not reach ${first.host}${more.length === 0 ? "" : `; ${countText(more.length, "more gap")}`}`,
-      ),
+      ...badVerdict(`${missingText(first)}${more.length === 0 ? "" : `; ${countText(more.length, "more gap")}`}`),
       ...([first, ...more].some(({ cutOff = [] }) => cutOff.length > 0) && { isCritical: true }),
     };
   if (gap !== null) return notChecked(gap);
@@ -72,10 +70,19 @@ export const missingNetworks = (
     cells.flatMap((cell) => (cell.vms.length > 0 ? [{ ...cell, id, label }] : [])),
   );
 
+export const missingText = ({
+  label,
+  host,
+  mtu,
+}: Pick<MatrixCell, "host" | "mtu"> & Pick<MatrixRow, "label">): string =>
+  `${label} does not reach ${host}${mtu === undefined ? "" : ` with an MTU of ${mtu}`}`;
+
 /** True if the matrix has an answer for every host and network, so that the switches need not be known. */
 const provesAll = ({ hosts, networks }: NetworkMatrix, { fabric }: FabricIndex): boolean =>
   networks.every(({ cells, vms }) =>
-    cells.every(({ state }) => state === "ok" || (state === "missing" && vms.length > 0)),
+    cells.every(
+      ({ state, isUnneeded = false }) => state === "ok" || isUnneeded || (state === "missing" && vms.length > 0),
+    ),
   ) && fabric.endpoints.every(({ kind, device }) => kind !== "vm" || hosts.some((host) => host === device));
 
 function uncertaintyOf(findings: readonly Finding[]): string | null {

@@ -51,10 +51,7 @@ export function heldBlocks(
   const isDisproved = ({ rule, subject }: CheckResult): boolean => {
     // The fabric keeps the readings of switches itself.
     if (rule === "vlan-trunked") return passes(rule) || !subject.startsWith(`${facts.target}/`);
-    if (passes(rule) && current.some((check) => check.rule === rule && check.subject === subject)) return true;
-    // The packets only confirmed a gap in the configuration, and this gap was closed.
-    const wasConfigured = checks.some((check) => check.rule === "vlan-trunked" && check.severity === "block");
-    return rule === "vlan-heard" && wasConfigured && passes("vlan-trunked");
+    return passes(rule) && current.some((check) => check.rule === rule && check.subject === subject);
   };
   return checks
     .filter((check) => check.severity === "block" && check.isPrecaution !== true && inDoubt.includes(check.rule))

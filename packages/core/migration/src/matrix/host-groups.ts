@@ -24,8 +24,8 @@ export interface TestPass {
   readonly senders: readonly HostName[];
   /** For each host that listened: the senders whose frames its bridge would pass to a VM. */
   readonly heard: ReadonlyMap<HostName, readonly HostName[]>;
-  /** True if both hosts took part at the same time. Otherwise silence proves nothing. */
-  readonly overlap: (one: HostName, other: HostName) => boolean;
+  /** True if the first host sent while the second listened. Otherwise silence proves nothing. */
+  readonly overlap: (sender: HostName, listener: HostName) => boolean;
 }
 
 export interface HostGroups {

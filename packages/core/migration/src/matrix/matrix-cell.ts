@@ -6,7 +6,8 @@ import type { HostNetworking } from "../checks/network/nic-facts.ts";
 import { lackText } from "../checks/network/vlan-trunked.ts";
 import { vlansOfNic } from "../checks/network/vlan-uplinks.ts";
 import { isRouted } from "../checks/network/vlan-verdict.ts";
-import type { NetworkTest, UsedNetwork } from "./used-networks.ts";
+import type { Observation } from "./observations.ts";
+import type { UsedNetwork } from "./used-networks.ts";
 import { withArrivingNics } from "../renames/network-renames.ts";
 
 type NicState = ReturnType<typeof nicState>;
@@ -20,10 +21,9 @@ export interface CellQuestion {
   readonly bridges: ReadonlyMap<HostName, HostNetworking>;
   readonly network: UsedNetwork;
   readonly host: HostName;
-  readonly test: NetworkTest | undefined;
 }
 
-function portsOf({ fabric: read, bridges, network, host }: Omit<CellQuestion, "test">): NicState | undefined {
+function portsOf({ fabric: read, bridges, network, host }: CellQuestion): NicState | undefined {
   const source = network.users[0]?.host ?? host;
   const [sourceNetworking, own] = [bridges.get(source), bridges.get(host)];
   const arrival = own && {
@@ -39,24 +39,36 @@ function portsOf({ fabric: read, bridges, network, host }: Omit<CellQuestion, "t
   return nicState(index, { nic: found.place, vlan: found.vlan }, host, source);
 }
 
-export const doPortsLack = (question: Omit<CellQuestion, "test">): boolean => portsOf(question)?.state === "cut-off";
-
-export function cellState(question: CellQuestion): CellState {
-  const { network, host, test } = question;
-  const index = indexFabric(question.fabric);
+/** Returns what the ports on the way to the host say about the network. */
+export function portsObservation(question: CellQuestion, testedAt: string): Observation {
+  const { network, host, fabric } = question;
+  const about = { network: network.id, host, by: "ports", peers: [], testedAt } as const;
   const read = portsOf(question);
-  const fault = read && faultOf(index, read);
-  if (fault !== undefined)
-    return test?.state === "ok" && test.doPortsLack === true
-      ? { ...fault, state: "unknown", message: `${fault.message}, but ${test.message}` }
-      : fault;
-  const isApart = test?.state === "missing" && test.group !== undefined;
+  const fault = read && faultOf(indexFabric(fabric), read);
+  if (fault !== undefined) return { ...about, ...fault, testedAt, doPortsLack: true };
+  return read?.state === "connected"
+    ? { ...about, state: "ok", message: `every port on the path to ${host} allows it` }
+    : { ...about, state: "unknown", message: "" };
+}
+
+/** @param found the answer of the record, which contains `ports`. */
+export function cellState(
+  { fabric, network, host }: CellQuestion,
+  ports: Observation | undefined,
+  found: Observation | undefined,
+): CellState {
+  if (ports?.state === "missing") {
+    const { message, fix } = ports;
+    return found?.state === "ok"
+      ? { state: "unknown", message: `${message}, but ${found.message}`, fix }
+      : { state: "missing", message, fix };
+  }
+  const isApart = found?.state === "missing" && found.peers.length > 0;
   const tested: CellState =
-    isApart && network.users.some((user) => isRouted(index, network.nic.vlans, user.host, host))
+    isApart && network.users.some((user) => isRouted(indexFabric(fabric), network.nic.vlans, user.host, host))
       ? { state: "unknown", message: "LISP connects the sites, and does not forward test frames" }
-      : (test ?? notTested);
-  if (read?.state !== "connected" || (tested.state !== "unknown" && test?.doPortsLack !== true)) return tested;
-  return { state: "ok", message: `every port on the path to ${host} allows it` };
+      : (found ?? notTested);
+  return ports?.state === "ok" && tested.state === "unknown" ? { state: "ok", message: ports.message } : tested;
 }
 
 function faultOf(index: FabricIndex, { faults }: NicState): CellState | undefined {

@@ -1,7 +1,22 @@
 /** Finds the networks that VMs use. A network is a bridge, a libvirt network or a card, with at most one VLAN. */
-import { commonNetworkName, grouped, namesOfHost, networkNameOf, noHosts, ownNetworkName } from "@trunkline/model";
+import {
+  commonNetworkName,
+  grouped,
+  namesOfHost,
+  networkNameOf,
+  noHosts,
+  ownNetworkName,
+  renamedNic,
+} from "@trunkline/model";
 import type { HostName, Inventory, VmDescription, VmNic } from "@trunkline/model";
-import { bridgeOfNic, networkOfNic, takesHostVlans, withVlans } from "../checks/network/nic-facts.ts";
+import {
+  bridgeOfNic,
+  endsAtHost,
+  isLocalLibvirtNetwork,
+  pathMtuOf,
+  takesHostVlans,
+  withVlans,
+} from "../checks/network/nic-facts.ts";
 import type { HostNetworking } from "../checks/network/nic-facts.ts";
 import { vlanByHook } from "../checks/network/nic-uplinks.ts";
 import { withNamesOf } from "../renames/network-renames.ts";
@@ -11,7 +26,7 @@ export interface PlacedVm {
   readonly host: HostName;
 }
 
-interface NicNetwork {
+export interface NicNetwork {
   readonly id: string;
   readonly label: string;
   /** A NIC that is only in this network. */
@@ -20,53 +35,74 @@ interface NicNetwork {
 
 export interface UsedNetwork extends NicNetwork {
   readonly users: readonly PlacedVm[];
+  /** The largest MTU that the definitions of these VMs name. */
+  readonly mtu?: number | undefined;
   /** Returns the reading of a host in which `nic`, which has the names of the first user's host, finds this network. */
   readonly on: <Networking extends HostNetworking>(host: HostName, networking: Networking) => Networking;
 }
 
-/** The result for one network on one host. */
-export interface NetworkTest {
-  readonly state: "ok" | "missing" | "unknown";
-  readonly message: string;
-  readonly fix?: string | undefined;
-  readonly testedAt: string;
-  /** Hosts with the same value receive each other's frames. Absent: no frames were compared. */
-  readonly group?: HostName | undefined;
-  /** The network works between other hosts, so the fault is on the way to this one. */
-  readonly isCertain?: boolean;
-  /** A port lacked the VLAN at the time of the test. A later reading that differs is newer than the test. */
-  readonly doPortsLack?: boolean;
-}
-
 export const migrationNetworkId = "migration";
 
-/** Leaves out networks that end at every host, such as those with NAT. */
+/** Leaves out the NICs whose network ends at their host. */
 export function usedNetworks(
   vms: readonly PlacedVm[],
   hosts: ReadonlyMap<HostName, HostNetworking>,
   inventory = noHosts,
 ): readonly UsedNetwork[] {
-  const uses = vms.flatMap((user) =>
-    user.vm.nics.flatMap((nic) =>
-      networksOfNic(nic, hosts.get(user.host), user.host, inventory).map((network) => ({ network, user })),
-    ),
-  );
+  const uses = vms.flatMap((user) => {
+    const own = hosts.get(user.host);
+    return user.vm.nics
+      .filter((nic) => own === undefined || !isLocalLibvirtNetwork(nic, own))
+      .flatMap((nic) =>
+        networksOfNic(nic, own, user.host, inventory).map((network) => ({ network, user, mtu: usedMtu(nic, own) })),
+      );
+  });
+  // A bridge that has an uplink on another host may have lost it on this one.
+  const mayLeave = ({ nic, users, on }: UsedNetwork): boolean =>
+    users.some(({ host }) => {
+      const own = hosts.get(host);
+      return own === undefined || (endsAtHost(nic, on(host, own)) === undefined && Object.keys(own.unread).length > 0);
+    }) || [...hosts].some(([host, one]) => endsAtHost(nic, on(host, one)) === false);
   return [...grouped(uses, ({ network }) => network.id).values()]
     .flatMap((alike) =>
       alike.slice(0, 1).map(({ network, user: first }): UsedNetwork => ({
         ...network,
         users: [...new Set(alike.map(({ user }) => user))],
+        mtu: alike
+          .flatMap(({ mtu }) => mtu ?? [])
+          .toSorted((one, other) => one - other)
+          .at(-1),
         on: (host, networking) =>
           host === first.host
             ? networking
             : withNamesOf(networking, [network.nic], namesOfHost(inventory, first.host), namesOfHost(inventory, host)),
       })),
     )
-    .filter(
-      ({ nic, users, on }) =>
-        users.some(({ host }) => !hosts.has(host)) || [...hosts].some(([host, one]) => mayLeave(nic, on(host, one))),
-    )
+    .filter(mayLeave)
     .toSorted((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
+}
+
+/** Undefined if the definition names no MTU, because the guest may then use a smaller one than its bridge. */
+export function usedMtu(nic: VmNic, networking: HostNetworking | undefined): number | undefined {
+  const bridge = networking && bridgeOfNic(nic, networking);
+  return nic.mtu === undefined ? undefined : Math.min(nic.mtu, (bridge && pathMtuOf(bridge)) ?? Infinity);
+}
+
+export interface NicMove {
+  readonly source: string;
+  readonly target: string;
+  readonly sourceNetworking: HostNetworking;
+  readonly targetNetworking: HostNetworking;
+  readonly inventory?: Inventory | undefined;
+}
+
+/** Returns the networks of a NIC as the record knows them at the target. A name that only a request gives is part of the ID. */
+export function networksOnTarget(move: NicMove, nic: VmNic): readonly NicNetwork[] {
+  const { source, target, inventory = noHosts } = move;
+  const networks = networksOfNic(nic, move.sourceNetworking, source, inventory);
+  const [own = "", name = ""] = [nic, renamedNic(nic, move.targetNetworking.renames)].map(networkNameOf);
+  const usual = ownNetworkName(namesOfHost(inventory, target), commonNetworkName(namesOfHost(inventory, source), own));
+  return name === own || name === usual ? networks : networks.map((one) => ({ ...one, id: `${one.id} as ${name}` }));
 }
 
 /** @param networking that of the NIC's own host. */
@@ -114,12 +150,4 @@ function withAllNames(
     id: `names ${common} ${others.map((pair) => pair.join("=")).join(" ")}`,
     place: [...new Set([common, ...others.map(([, name]) => name)])].join(" = "),
   };
-}
-
-function mayLeave(nic: VmNic, networking: HostNetworking): boolean {
-  const forward = networkOfNic(nic, networking)?.forward ?? "bridge";
-  if (nic.kind === "direct" || forward === "macvtap") return true;
-  if (forward !== "bridge") return false;
-  const bridge = bridgeOfNic(nic, networking);
-  return bridge === undefined ? Object.keys(networking.unread).length > 0 : bridge.uplinks?.length !== 0;
 }

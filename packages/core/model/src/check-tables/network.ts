@@ -51,7 +51,7 @@ export const networkTables = {
     ],
     "host-bound-network": [
       warn(
-        "the network is local to each host (NAT, routed, isolated): port forwards, DHCP leases, routes and neighbours of the source are lost",
+        "the network is local to each host (NAT, routed, isolated, or a bridge without an uplink): port forwards, DHCP leases, routes and neighbours of the source are lost",
         "set them up on the target",
       ),
     ],

@@ -17,6 +17,11 @@ const cell = z.object({
       "For a missing network: the VMs that could not run on the host, without those that a must rule keeps away.",
     ),
   cutOff: z.array(z.string()).optional().describe("VMs that run on the host without this network. Absent: none."),
+  mtu: z.number().optional().describe("Set if small packets pass, but none of this size, which a VM uses."),
+  isUnneeded: z
+    .boolean()
+    .optional()
+    .describe("For an unknown state: must rules let no VM of this network come to the host or leave it."),
 });
 export interface MatrixCell extends RecordOf<typeof cell> {}
 

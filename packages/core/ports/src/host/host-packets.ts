@@ -20,9 +20,8 @@ export interface FrameFilter {
   /** `others`: IPv4 traffic of all senders except `mac`, without the link protocols of switches. */
   readonly senders:
     | { readonly kind: "one" | "others"; readonly mac: string }
-    | { readonly kind: "listed"; readonly macs: readonly string[] }
-    | { readonly kind: "labelled"; readonly label: string };
-  /** A single tag limits the capture to its VLAN (0: untagged). With several tags or a label, frames of all VLANs match. */
+    | { readonly kind: "listed"; readonly macs: readonly string[] };
+  /** A single tag limits the capture to its VLAN (0: untagged). With several tags, frames of all VLANs match. */
   readonly tags?: readonly number[];
 }
 
@@ -51,23 +50,20 @@ export interface TestFrame {
   readonly label?: string;
 }
 
-export interface FrameExchange {
-  readonly frames: readonly (TestFrame & { readonly label: string })[];
-  /** The devices at which the host listens. */
-  readonly devices: readonly string[];
-  readonly seconds: number;
+export interface TestFrameRequest extends Pick<CaptureRequest, "devices" | "seconds"> {
+  /** Absent: all test frames. */
+  readonly labels?: readonly string[] | undefined;
+  /** Ends the capture at a device early. */
+  readonly maxFrames?: number | undefined;
 }
 
-export interface LabelledFrame extends Pick<TestFrame, "device" | "tags"> {
+/** The test frames that arrived at a device with one label and the same tags. */
+export interface LabelledFrames extends Pick<TestFrame, "device" | "tags">, Pick<FrameCount, "frames" | "bytes"> {
   readonly label: string;
 }
 
 export interface CountRequest extends Pick<CaptureRequest, "direction" | "seconds"> {
   readonly device: string;
-  /** Counts only the test frames with these labels. Absent: all frames. */
-  readonly labels?: readonly string[];
-  /** Ends the capture early. */
-  readonly maxFrames?: number | undefined;
 }
 
 export interface FrameCount {
@@ -76,8 +72,6 @@ export interface FrameCount {
   readonly tag: number;
   /** Absent for other protocols, and for link-local IPv6, which guests send even if they do not use IPv6. */
   readonly family?: AddressFamily | undefined;
-  /** Set for test frames. */
-  readonly label?: string | undefined;
   readonly frames: number;
   /** Size of the largest packet, counted like an MTU. */
   readonly bytes: number;
@@ -146,7 +140,7 @@ export interface HostPackets {
    * be captured. Rejects if the caller aborts.
    */
   captureFrame(request: CaptureRequest, signal: AbortSignal): Promise<Known<CapturedFrame | undefined>>;
-  /** Counts frames by sender, tag, family and label. Never rejects. */
+  /** Counts frames by sender, tag and family. Never rejects. */
   countFrames(request: CountRequest, signal: AbortSignal): Promise<Known<readonly FrameCount[]>>;
   /** Makes a bridge learn addresses at the port of a VM, as if the guest had sent from them. The entries age as usual. */
   teachBridge(
@@ -157,8 +151,8 @@ export interface HostPackets {
   ): Promise<Known<true>>;
   /** Broadcasts reverse ARP requests (RFC 903), like QEMU's announcement of a VM. They change no ARP cache. */
   sendReverseArp(frames: readonly TestFrame[], signal: AbortSignal): Promise<Known<true>>;
-  /** Broadcasts the frames once a second while it listens. Returns the labelled frames that arrive. Never rejects. */
-  exchangeFrames(exchange: FrameExchange, signal: AbortSignal): Promise<Known<readonly LabelledFrame[]>>;
+  /** Returns the frames with a label that arrive. Unknown unless every device was captured. Never rejects. */
+  captureTestFrames(request: TestFrameRequest, signal: AbortSignal): Promise<Known<readonly LabelledFrames[]>>;
   /** Makes the owner of an IPv4 address answer. Probes have no sender address (RFC 5227), so they change no ARP cache. */
   sendArpProbes(device: string, address: string, signal: AbortSignal): Promise<void>;
   /** Makes all IPv6 nodes in the network of a device answer (RFC 4291, section 2.7.1). */

@@ -13,6 +13,7 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
+import { isOfPrivateNetwork } from "./private-network.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { effectsOf } from "./conflicts.ts";
 import type { Effect } from "./conflicts.ts";
@@ -107,10 +108,7 @@ export class RuleIndex {
       severity: rule.level === "must" && (isAutomatic || !isOfVmsOnly(rule)) ? "block" : "warn",
       subject: name,
       message: breakingText(rule, { id, name }, target, this.#view),
-      fix:
-        rule.manager !== undefined
-          ? `change the rule in ${rule.createdBy}`
-          : `${commandLine`trunkline rule disable ${rule.name}`}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
+      fix: fixOf(rule),
     }));
     for (const rule of this.#excluding(id, target))
       if (!broken.includes(rule))
@@ -224,3 +222,9 @@ export class RuleIndex {
 }
 
 const isOfVmsOnly = ({ kind }: Rule): boolean => kind === "together" || kind === "apart";
+
+function fixOf(rule: Rule): string {
+  if (isOfPrivateNetwork(rule)) return "migrate these VMs to one host together, or each by hand to separate them";
+  if (rule.manager !== undefined) return `change the rule in ${rule.createdBy}`;
+  return `${commandLine`trunkline rule disable ${rule.name}`}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`;
+}

@@ -1,5 +1,5 @@
 /** Alarms about hosts that lack a network, or that would block VMs for another reason. */
-import { missingNetworks } from "@trunkline/fabric";
+import { missingNetworks, missingText } from "@trunkline/fabric";
 import { migrationNetworkId } from "@trunkline/migration";
 import { grouped, listText } from "@trunkline/model";
 import type { HostName, NetworkMatrix } from "@trunkline/model";
@@ -52,9 +52,7 @@ function gapAlarm(host: HostName, gaps: readonly Gap[]): readonly Untitled[] {
   return [
     {
       ...(cutOff.length > 0 ? critical : warning)("network-missing", isOne ? `${host} ${first.id}` : host),
-      title: isOne
-        ? `${first.label} does not reach ${host}`
-        : `${first.label} and ${more.length} more networks do not reach ${host}`,
+      title: isOne ? missingText(first) : `${first.label} and ${more.length} more networks do not reach ${host}`,
       why: `${effect}: ${withFix(first)}`,
       since: null,
       host,

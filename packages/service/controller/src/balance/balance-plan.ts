@@ -9,7 +9,7 @@ import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
 import type { JournalMove, Store } from "@trunkline/ports";
 import type { DirtyRateWatch, DirtyRates } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { PacketTests } from "../facts/network/packet-tests.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { AutomationPolicy } from "../moves/judged-move.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
@@ -42,7 +42,7 @@ export interface BalanceOptions {
   readonly only?: readonly Pick<Recommendation, "vm" | "target">[] | undefined;
   readonly unfinished: UnfinishedMoves;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofCache;
+  readonly vlanProofs: PacketTests;
   readonly rates: RateLimiter;
   readonly policy: AutomationPolicy;
 }

@@ -62,7 +62,9 @@ test("plans that measure busy guests for a slow host answer within a minute, and
 
 test("a quick plan comes within 3 s, and its guests are measured in the background", async () => {
   const vms = demo.vms?.map((vm) => ({ ...vm, nics: [{ vlans: [] }] })) ?? [];
-  await inCluster({ vms, ...(fabric && { fabric }) }, async (service, clock) => {
+  // No port has a native VLAN, and a packet test needs ten seconds to prove that.
+  const hosts = demo.hosts.map((host) => ({ ...host, hasNoCapture: true }));
+  await inCluster({ hosts, vms, ...(fabric && { fabric }) }, async (service, clock) => {
     await service.hosts.add(spare, "ann");
     const complete: boolean[] = [];
     while (complete.length < 5 && complete.at(-1) !== true) {

@@ -44,7 +44,7 @@ import { tryRead } from "../concurrency/try-read.ts";
 import { inspectNextStart } from "./next-start.ts";
 import { lostInRestart, readVmParts } from "./vm-parts.ts";
 import type { VmParts } from "./vm-parts.ts";
-import type { VlanProofCache } from "./network/vlan-proof-cache.ts";
+import type { PacketTests } from "./network/packet-tests.ts";
 import { readRenames } from "./read-renames.ts";
 
 const limits = {
@@ -61,7 +61,7 @@ export interface MoveQuestion {
   readonly stream?: StreamFacts;
   readonly alongside: readonly MoveRequest[];
   readonly placements: Placements;
-  readonly vlanProofs: VlanProofCache;
+  readonly vlanProofs: PacketTests;
   readonly planView?: PlanView;
   /** The evacuation or batch of the migration. */
   readonly task?: string | undefined;

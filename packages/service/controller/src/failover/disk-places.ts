@@ -14,6 +14,8 @@ const limits = {
 } as const;
 
 interface Answer {
+  /** Of the knowledge about hosts and networks when the check began. */
+  readonly version: number;
   readonly atMs: number;
   /** Reason against a start on this host. Null if the host can start the VM, undefined during the first check. */
   readonly why: string | null | undefined;
@@ -21,7 +23,7 @@ interface Answer {
 
 export class DiskPlaces {
   readonly #options: RestartChecksOptions;
-  #checks: { readonly atMs: number; readonly checks: RestartChecks } | undefined;
+  #checks: { readonly atMs: number; readonly version: number; readonly checks: RestartChecks } | undefined;
   readonly #answers = new Map<VmId, Map<HostName, Answer>>();
   readonly #slots = new Slots(limits.diskPlacesAtOnce);
 
@@ -32,15 +34,16 @@ export class DiskPlaces {
   /** Returns the last answer, or undefined during the first check. Starts a new check if necessary. */
   ask(restart: VmRestart, host: HostName, signal: AbortSignal): string | null | undefined {
     const { vm } = restart;
-    const { clock } = this.#options.world;
+    const { clock, knowledge } = this.#options.world;
+    const version = knowledge.readinessVersion;
     const hosts = this.#answers.get(vm) ?? new Map<HostName, Answer>();
     this.#answers.set(vm, hosts);
     const known = hosts.get(host);
     const ageMs = clock.nowMs() - (known?.atMs ?? 0);
-    if (known === undefined || ageMs > limits.diskPlaceMs) {
-      hosts.set(host, { atMs: clock.nowMs(), why: known?.why });
+    if (known?.version !== version || ageMs > limits.diskPlaceMs) {
+      hosts.set(host, { version, atMs: clock.nowMs(), why: known?.why });
       this.#observe(restart, host, signal).then(
-        (why) => hosts.set(host, { atMs: clock.nowMs(), why }),
+        (why) => hosts.set(host, { version, atMs: clock.nowMs(), why }),
         () => hosts.delete(host),
       );
     }
@@ -63,9 +66,10 @@ export class DiskPlaces {
   }
 
   #currentChecks(): RestartChecks {
-    const nowMs = this.#options.world.clock.nowMs();
-    if (this.#checks === undefined || nowMs - this.#checks.atMs >= limits.diskPlaceMs)
-      this.#checks = { atMs: nowMs, checks: new RestartChecks(this.#options) };
+    const { clock, knowledge } = this.#options.world;
+    const [nowMs, version] = [clock.nowMs(), knowledge.readinessVersion];
+    if (this.#checks?.version !== version || nowMs - this.#checks.atMs >= limits.diskPlaceMs)
+      this.#checks = { atMs: nowMs, version, checks: new RestartChecks(this.#options) };
     return this.#checks.checks;
   }
 

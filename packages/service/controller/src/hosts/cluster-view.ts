@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 export interface ClusterViewOptions {
-  readonly facts: Pick<PlacementFacts, "current" | "readCaches" | "readRoutes">;
+  readonly facts: Pick<PlacementFacts, "current" | "readCaches" | "readRoutes" | "readPrivateNetworks">;
   readonly hosts: Pick<HostController, "refresh">;
   readonly managed?: ManagedHosts;
   readonly clock: Clock;
@@ -59,10 +59,10 @@ export class ClusterView implements ClusterPlane {
     return this.#options.facts.current();
   }
 
-  /** Updates what the snapshot knows about caches and routes. Call it before choosing a host. Never rejects. */
+  /** Updates what the snapshot knows about caches, routes and private networks. Call it before choosing a host. Never rejects. */
   async preparePlacement(): Promise<void> {
     const { facts } = this.#options;
-    await Promise.all([facts.readCaches(), facts.readRoutes()]);
+    await Promise.all([facts.readCaches(), facts.readRoutes(), facts.readPrivateNetworks()]);
   }
 
   async refresh(signal: AbortSignal): Promise<Snapshot> {

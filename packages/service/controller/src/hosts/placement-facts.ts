@@ -1,6 +1,6 @@
 /**
  * Adds to the snapshot what placement needs and libvirt's surveys lack: caches, overcommitment, the members of rules
- * with patterns, the stopped VMs of hosts in standby, and the routes of the VMs' traffic.
+ * with patterns, the groups of private networks, the stopped VMs of hosts in standby, and the routes of the VMs' traffic.
  */
 import type { Fabric } from "@trunkline/fabric";
 import { isInStandby } from "@trunkline/model";
@@ -9,6 +9,7 @@ import { repeat } from "@trunkline/ports";
 import { withFabric, withMatchingVms } from "@trunkline/scheduler";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { HostCaches } from "./host-caches.ts";
+import { PrivateNetworks } from "./private-networks.ts";
 
 const pollMs = 30_000;
 
@@ -24,12 +25,14 @@ export interface PlacementFactsOptions {
 export class PlacementFacts {
   readonly #options: PlacementFactsOptions;
   readonly #caches: HostCaches;
+  readonly #privateNetworks: PrivateNetworks;
   #fabric: Fabric | undefined;
   #last: { readonly sources: readonly unknown[]; readonly snapshot: Snapshot } | undefined;
 
   constructor(options: PlacementFactsOptions) {
     this.#options = options;
     this.#caches = new HostCaches(options.world);
+    this.#privateNetworks = new PrivateNetworks(options.world);
   }
 
   /** Returns the same object until something changes. */
@@ -37,7 +40,7 @@ export class PlacementFacts {
     const { surveyed, memoryOvercommit, stoppedVmsOf } = this.#options;
     const [seen, ratio] = [surveyed(), memoryOvercommit()];
     const { slowDisks } = this.#options.world.knowledge;
-    const sources = [seen, ratio, slowDisks, this.#caches.readings, this.#fabric];
+    const sources = [seen, ratio, slowDisks, this.#caches.readings, this.#privateNetworks.rules, this.#fabric];
     if (this.#last?.sources.every((source, at) => source === sources[at]) === true) return this.#last.snapshot;
     const cached = this.#caches.addTo(seen).hosts;
     const hosts =
@@ -53,7 +56,7 @@ export class PlacementFacts {
             ? hosts
             : hosts.map((host) => ({ ...host, figures: host.figures && { ...host.figures, memoryOvercommit: ratio } })),
         vms,
-        rules: withMatchingVms(seen.rules, vms),
+        rules: [...withMatchingVms(seen.rules, vms), ...this.#privateNetworks.rules],
       },
       this.#fabric,
     );
@@ -66,6 +69,11 @@ export class PlacementFacts {
     await this.#caches.read(this.#options.surveyed());
   }
 
+  /** Never rejects. */
+  async readPrivateNetworks(): Promise<void> {
+    await this.#privateNetworks.read(this.#options.surveyed());
+  }
+
   /** Never rejects: if the network cannot be read, its last routes apply. */
   async readRoutes(): Promise<void> {
     this.#fabric = await this.#options.readFabric().catch(() => this.#fabric);
@@ -73,7 +81,10 @@ export class PlacementFacts {
 
   /** Keeps the facts current for decisions that cannot wait for them, such as a failover. */
   async watch(signal: AbortSignal): Promise<void> {
-    const poll = async (): Promise<void> => void (await Promise.all([this.readCaches(), this.readRoutes()]));
+    const poll = async (): Promise<void> => {
+      await Promise.all([this.readCaches(), this.readRoutes()]);
+      this.#privateNetworks.update(this.#options.surveyed());
+    };
     await repeat(poll, { clock: this.#options.world.clock, signal, pauseMs: pollMs, onError: () => undefined });
   }
 }

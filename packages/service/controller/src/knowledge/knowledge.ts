@@ -4,15 +4,7 @@
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
-import type {
-  EarlierChecks,
-  HostNetworking,
-  HostReadiness,
-  Known,
-  NetworkTest,
-  PlacedVm,
-  VlanProof,
-} from "@trunkline/migration";
+import type { HostChecks, HostNetworking, Known, PlacedVm } from "@trunkline/migration";
 import type {
   FoundGateway,
   HostName,
@@ -24,12 +16,8 @@ import type {
   VmId,
 } from "@trunkline/model";
 import type { Clock, DeviceReading, HostLink, World } from "@trunkline/ports";
+import { NetworkRecord } from "./network-record.ts";
 import { RecentMap } from "./recent-map.ts";
-
-const limits = {
-  /** Number of VMs whose blocks are kept for each host. */
-  blockedVms: 500,
-} as const;
 
 /** The ports and the cached facts about hosts and the network. Wrappers, such as the logger, share this cache. */
 export interface InformedWorld extends World {
@@ -54,31 +42,19 @@ export interface Learned {
 /** By host and setting. */
 export type SettingsReadings = Map<string, { readonly atMs: number; readonly answer: Promise<Known<unknown>> }>;
 
-export interface PacketTest {
-  readonly proof: VlanProof;
-  readonly atMs: number;
-  /** Consecutive VMs without a conclusive result. A silent VM proves nothing. */
-  readonly silentVms: number;
-}
-
 export class Knowledge {
   /** By the name of the switch or host. `StoredReadings` keeps them for the next process. */
   readonly readings = new Map<string, DeviceReading>();
   readonly hostNetworks = new Map<HostName, { readonly atMs: number; readonly network: HostNetwork }>();
   /** The last complete reading of each host's bridges. A restart compares its target with that of the failed host. */
   readonly bridges = new Map<HostName, HostNetworking>();
-  /** The last test of each network between two hosts, and the failed tests that nothing has disproved. */
-  readonly packetTests = { last: new RecentMap<PacketTest>(), gaps: new RecentMap<PacketTest>() };
-  /** The last blocks about a target's network, by purpose, VM and target. Includes results without blocks. */
-  readonly blocks = new RecentMap<EarlierChecks>();
+  readonly networks = new NetworkRecord();
   /** The settings of hosts that the migrations of an evacuation or a batch have read, by its task. */
   readonly settingsOfTasks = new RecentMap<SettingsReadings>();
   /** The rate between two hosts at the last check of a migration, by source and target. */
   readonly pathRates = new RecentMap<number | undefined>();
-  /** The last regular test of each host. */
-  readonly readiness = new Map<HostName, HostReadiness>();
-  /** Counts the changes of `readiness`. Results that depend on it are outdated by each change. */
-  readinessVersion = 0;
+  /** The results of each host's last regular checks that did not pass. */
+  readonly hostChecks = new Map<HostName, HostChecks>();
   /** The copies of each VM at the last regular test. Undefined: this process has not tested yet. */
   testedPlaces: ReadonlyMap<VmId, readonly PlacedVm[]> | undefined;
   /** Why the disks of a host count as slow. Each measurement replaces the map. */
@@ -87,6 +63,7 @@ export class Knowledge {
   fabric: Fabric | undefined;
   readonly #clock: Clock;
   #learned: Learned;
+  #hostChecksVersion = 0;
 
   constructor(clock: Clock, settings?: FabricSettings) {
     this.#clock = clock;
@@ -147,43 +124,20 @@ export class Knowledge {
     return [...found, ...earlier];
   }
 
-  /** Stores the blocks of a migration. A result without blocks is stored only after one with blocks, which it disproves. */
-  recordBlocks(host: string, vm: string, found: EarlierChecks): void {
-    const { [vm]: before, ...others } = this.readings.get(host)?.blocks ?? {};
-    if (found.checks.length === 0 && (before?.checks.length ?? 0) === 0) return;
-    const blocks = Object.fromEntries([...Object.entries(others), [vm, found] as const].slice(-limits.blockedVms));
-    this.#record(host, { blocks });
-  }
-
-  /** Of an earlier process, only the missing networks are known. */
-  networkTest(host: HostName, network: string): NetworkTest | undefined {
-    return (this.readiness.get(host)?.networks ?? this.readings.get(host)?.missingNetworks)?.[network];
+  /** Counts the changes of what keeps VMs off hosts. Results that depend on it are outdated by each change. */
+  get readinessVersion(): number {
+    return this.networks.version + this.#hostChecksVersion;
   }
 
   hasArrivedSinceTest({ vm, host }: PlacedVm): boolean {
     return this.testedPlaces !== undefined && this.testedPlaces.get(vm.id)?.some((one) => one.host === host) !== true;
   }
 
-  recordReadiness(host: HostName, readiness: HostReadiness): void {
-    const before = this.readiness.get(host);
-    this.readiness.set(host, readiness);
-    const missing = Object.entries(readiness.networks).filter(([, { state }]) => state === "missing");
-    const wereMissing = Object.keys(this.readings.get(host)?.missingNetworks ?? {});
-    if (missing.length + wereMissing.length > 0) this.#record(host, { missingNetworks: Object.fromEntries(missing) });
-    const problemsOf = (networks: readonly string[], checks: HostReadiness["checks"] = []): string =>
-      JSON.stringify([
-        networks,
-        checks.flatMap(({ severity, rule, subject }) => (severity === "block" ? [rule, subject] : [])),
-      ]);
-    if (
-      problemsOf(
-        missing.map(([id]) => id),
-        readiness.checks,
-      ) === problemsOf(wereMissing, before?.checks)
-    )
-      return;
-    this.readinessVersion += 1;
-    this.packetTests.last.clear();
+  recordHostChecks(host: HostName, found: HostChecks): void {
+    const blocksOf = (checks: HostChecks["checks"] = []): string =>
+      JSON.stringify(checks.flatMap(({ severity, rule, subject }) => (severity === "block" ? [rule, subject] : [])));
+    if (blocksOf(found.checks) !== blocksOf(this.hostChecks.get(host)?.checks)) this.#hostChecksVersion += 1;
+    this.hostChecks.set(host, found);
   }
 
   recordedTraffic(): readonly TrafficHistory[] {

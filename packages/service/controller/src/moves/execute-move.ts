@@ -1,19 +1,21 @@
 /** Takes an admitted move to its report. An error before the first libvirt call is a refusal; afterwards the state machine decides. */
 import { initialState, isAtRest, step } from "@trunkline/migration";
 import type { MoveEvent } from "@trunkline/migration";
-import { TrunklineError, assert, isBlocked } from "@trunkline/model";
+import { TrunklineError, assert, isBlocked, listText, messageOf } from "@trunkline/model";
 import type {
   ClusterEvent,
   HostName,
   MoveFailure,
   MoveReport,
   MoveRequest,
+  NameChanges,
   Snapshot,
   VmObservation,
 } from "@trunkline/model";
 import { refuseHeld } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
 import type { Journal } from "@trunkline/ports";
+import { provenNames } from "../hosts/proven-names.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { transferAndVerify } from "./copy/transfer-and-verify.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
@@ -21,7 +23,7 @@ import { liftBlocks } from "./hold-blocks.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove, MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { PacketTests } from "../facts/network/packet-tests.ts";
 import { reportOf } from "./report.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveEvents } from "../state/move-events.ts";
@@ -41,13 +43,14 @@ export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   /** Never rejects. */
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofCache;
+  readonly vlanProofs: PacketTests;
   readonly rates: RateLimiter;
   readonly moveEvents: MoveEvents;
   readonly request: MoveRequest;
   readonly shareBps?: number;
   readonly policy: AutomationPolicy;
   readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
+  readonly setNames: (host: HostName, changes: NameChanges, signal: AbortSignal) => Promise<void>;
   readonly alongside: () => readonly MoveRequest[];
   readonly planned: () => readonly Arrival[];
   readonly observer: MoveObserver;
@@ -69,7 +72,7 @@ export interface Postponed {
 
 /** @throws store.failed if the journal cannot be written. If `onBegin` was called before, ask both hosts where the VM runs. */
 export async function executeMove(options: ExecuteOptions): Promise<MoveReport | Postponed> {
-  const { world, journal, observer, cancel } = options;
+  const { journal, cancel } = options;
   if ((await options.isObsolete?.(options.request)) === true) {
     const report = cancelledReport(
       options.request,
@@ -88,6 +91,33 @@ export async function executeMove(options: ExecuteOptions): Promise<MoveReport |
   if ("postponedMs" in judged) return judged;
   await journal.amend(judged.request.id, judged.request);
   options.onBegin(judged);
+  const report = await transfer(options, judged);
+  if (report.outcome === "completed") await rememberNames(options, judged);
+  return report;
+}
+
+/** Without the names, the VM could neither fail over nor leave its new host again. */
+async function rememberNames(
+  { world, setNames, observer, signal }: ExecuteOptions,
+  { request, facts }: JudgedMove,
+): Promise<void> {
+  const networks = await provenNames(world, facts, signal);
+  if (networks.length === 0) return;
+  const { target } = request;
+  const pairs = listText(networks.map(({ common, own }) => `${common} is called ${own}`));
+  try {
+    await setNames(target, { networks, storage: [] }, signal);
+    observer.remark(`${target} now remembers that ${pairs} there`);
+  } catch (error) {
+    const hint = error instanceof TrunklineError && error.hint !== undefined ? `. ${error.hint}` : "";
+    observer.remark(
+      `${target} could not remember that ${pairs} there, which a failover needs: ${messageOf(error)}${hint}`,
+    );
+  }
+}
+
+async function transfer(options: ExecuteOptions, judged: JudgedMove): Promise<MoveReport> {
+  const { world, journal, observer, cancel } = options;
   const { refined } = judged;
   const controls = { cancel, leave: options.signal, rates: options.rates };
   if (refined === undefined) return await transferAndVerify(world, journal, judged, observer, controls);
@@ -158,7 +188,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
       ...share,
     };
     judged = await judgeMove(context, request, vm, options.signal);
-    liftBlocks(world, request);
+    liftBlocks(world, judged.facts, request.accept);
   } catch (error) {
     if (!(error instanceof TrunklineError) || error.code === "store.failed") throw error;
     const failure: MoveFailure = { code: error.code, message: error.message, details: error.details };

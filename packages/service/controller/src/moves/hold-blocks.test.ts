@@ -20,8 +20,8 @@ test.each([
   ["holds the block however old the plan is", [[block]], 10_000, 1],
 ])("a restart that cannot read the failed host %s", async (_, plans, minutes, count) => {
   const clock = new VirtualClock();
-  const memory = { world: withKnowledge({ clock } as unknown as World), journal: { pageMoves: async () => [] } };
-  for (const checks of plans) await holdBlocks(memory, "restart", facts(), checks);
+  const memory = withKnowledge({ clock } as unknown as World);
+  for (const checks of plans) holdBlocks(memory, "restart", facts(), checks);
   await clock.run(clock.sleep(minutes * 60_000, new AbortController().signal));
-  expect(await holdBlocks(memory, "restart", afterFailure, [])).toHaveLength(count);
+  expect(holdBlocks(memory, "restart", afterFailure, [])).toHaveLength(count);
 });

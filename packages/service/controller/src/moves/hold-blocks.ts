@@ -1,72 +1,48 @@
-/** Remembers the blocks about a target's network, so that a lost shell does not turn them into `unknown`. */
-import { heldBlocks, rulesInDoubt } from "@trunkline/migration";
-import type { EarlierChecks, MoveFacts, Purpose } from "@trunkline/migration";
-import { propertiesOf } from "@trunkline/model";
-import type { CheckResult, MoveRequest, VmId } from "@trunkline/model";
-import type { Journal } from "@trunkline/ports";
+/** Records the blocks about a target's network, so that a lost shell does not turn them into `unknown`. */
+import { heldBlocks, networksOnTarget } from "@trunkline/migration";
+import type { MoveFacts, Purpose } from "@trunkline/migration";
+import { hostName, propertiesOf } from "@trunkline/model";
+import type { CheckResult } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
+import type { CheckedVm } from "../knowledge/network-record.ts";
 
-const limits = {
-  /** Number of the VM's migrations that are searched for the last one to the same target. */
-  earlierMoves: 20,
-} as const;
+type RecordWorld = Pick<InformedWorld, "knowledge" | "clock">;
 
-export interface BlockMemory {
-  /** Its stored readings have the blocks that earlier processes found, also in dry runs and plans. */
-  readonly world: InformedWorld;
-  /** Has the refused migrations of earlier processes. */
-  readonly journal: Pick<Journal, "pageMoves">;
-}
+/** The record has the losses behind these blocks, which count for all VMs. */
+const rulesOfFrames = new Set(["vlan-heard", "frame-size"]);
 
 /**
  * A restart holds the blocks of its plan, which could still read the VM's host. Nothing is held for a stopped VM, which
  * sends no packets that could disprove a block.
  * @returns the earlier blocks that join the current checks.
  */
-export async function holdBlocks(
-  { world, journal }: BlockMemory,
+export function holdBlocks(
+  { knowledge: { networks }, clock }: RecordWorld,
   purpose: Purpose,
   facts: MoveFacts,
   current: readonly CheckResult[],
-): Promise<readonly CheckResult[]> {
+): readonly CheckResult[] {
   if (purpose === "start" || purpose === "stopped-move") return [];
-  const { knowledge, clock } = world;
-  const { vm, target } = facts;
-  const at = clock.timestamp();
-  const key = keyOf(purpose, vm.id, target);
-  let earlier = knowledge.blocks.get(key);
-  if (purpose === "migration" && rulesInDoubt(facts).length > 0)
-    earlier ??= knowledge.readings.get(target)?.blocks?.[vm.id] ?? (await lastChecks(journal, facts));
-  const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
+  const checked = checkedVm(purpose, facts);
+  const held = heldBlocks(facts, current, networks.blocksOf(checked));
   if (purpose === "restart" && !facts.sourceHost.known) return held;
-  const checks = [...current, ...held].filter(
-    ({ rule, severity }) => severity === "block" && propertiesOf(rule).block === "held",
+  const found = current.filter(
+    ({ rule, severity }) => severity === "block" && propertiesOf(rule).block === "held" && !rulesOfFrames.has(rule),
   );
-  knowledge.blocks.set(key, { at, checks });
-  if (purpose === "migration") knowledge.recordBlocks(target, vm.id, { at, checks });
+  networks.replaceBlocks(checked, { at: clock.timestamp(), checks: [...found, ...held] });
   return held;
 }
 
 /** Forgets the blocks that a person has accepted for a migration that starts. */
-export function liftBlocks(
-  { knowledge }: InformedWorld,
-  { vm, target, accept = [] }: Pick<MoveRequest, "vm" | "target" | "accept">,
-): void {
-  const key = keyOf("migration", vm, target);
-  const found = knowledge.blocks.get(key);
-  if (found === undefined) return;
-  const left = { ...found, checks: found.checks.filter(({ rule }) => !accept.includes(rule)) };
-  knowledge.blocks.set(key, left);
-  knowledge.recordBlocks(target, vm, left);
+export function liftBlocks({ knowledge }: RecordWorld, facts: MoveFacts, accepted: readonly string[] = []): void {
+  const checked = checkedVm("migration", facts);
+  const { at, checks } = knowledge.networks.blocksOf(checked);
+  knowledge.networks.replaceBlocks(checked, { at, checks: checks.filter(({ rule }) => !accepted.includes(rule)) });
 }
 
-const keyOf = (purpose: Purpose, vm: VmId, target: string): string => `${purpose} ${vm} ${target}`;
-
-async function lastChecks(
-  journal: BlockMemory["journal"],
-  { vm, target }: MoveFacts,
-): Promise<EarlierChecks | undefined> {
-  for (const { report, changedAt } of await journal.pageMoves({ vm: vm.id, isOver: true, limit: limits.earlierMoves }))
-    if (report?.target === target && report.checks.length > 0) return { at: changedAt, checks: report.checks };
-  return undefined;
-}
+const checkedVm = (purpose: Purpose, facts: MoveFacts): CheckedVm => ({
+  host: hostName(facts.target),
+  vm: facts.vm.id,
+  purpose,
+  networks: [...new Set(facts.vm.nics.flatMap((nic) => networksOnTarget(facts, nic).map(({ id }) => id)))],
+});

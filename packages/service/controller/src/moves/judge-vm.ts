@@ -7,6 +7,7 @@ import {
   acceptBlocks,
   checkVm,
   knownProblemsOfTarget,
+  lossesOfVm,
   networkImpact,
   olderQemu,
   withoutOptionalRisks,
@@ -23,7 +24,6 @@ import type {
   VmDescription,
   VmObservation,
 } from "@trunkline/model";
-import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
@@ -34,9 +34,9 @@ import { isOwnVm } from "../hosts/own-vm.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { controllerLimits } from "../limits.ts";
 import { placementsOf } from "../network/fabric-now.ts";
+import { checkPlacement, isAutomatic } from "./check-placement.ts";
 import { checkPausedFiles, checkStoppedFiles } from "./check-vm-files.ts";
 import { isOptionalMove } from "./cut-off-vms.ts";
-import { followersOf } from "./followers.ts";
 import { holdBlocks } from "./hold-blocks.ts";
 import type { Expectation, MoveContext } from "./judged-move.ts";
 import { checkTrial } from "./trial-moves.ts";
@@ -122,11 +122,16 @@ async function checkFacts(
 ): Promise<CheckedFacts> {
   const { purpose, request } = question;
   const ofFacts = checkVm(purpose, facts);
-  const held = await holdBlocks({ world: context.world, journal: context.store.journal }, purpose, facts, ofFacts);
+  const held = holdBlocks(context.world, purpose, facts, ofFacts);
   const avoidsRisks = purpose === "migration" && request !== undefined && isOptionalMove(request.asked);
   const trial = avoidsRisks && !isBlocked(ofFacts) ? await checkTrial(context, question.vm, facts) : [];
   const known = [...held, ...knownProblemsOfTarget(facts, ofFacts, context.world.knowledge), ...trial];
-  const others = [...known, ...files, ...checkPlacement(context, question, facts)];
+  const others = [
+    ...known,
+    ...files,
+    ...checkPlacement(context, question),
+    ...checkDowngrade(context, question, facts),
+  ];
   const decided = (found: readonly CheckResult[]): readonly CheckResult[] => {
     if (request === undefined) return found;
     return acceptBlocks(
@@ -145,22 +150,8 @@ async function checkFacts(
   return { facts, withCopy, isRefused: () => isBlocked(decided([...ofFacts, ...known])) };
 }
 
-const isAutomatic = ({ request }: VmQuestion): boolean => request !== undefined && request.asked.origin !== "operator";
-
-/** Checks what operators have decided: rules, reservations, maintenance and downgrades. */
-function checkPlacement(context: MoveContext, question: VmQuestion, facts: MoveFacts): readonly CheckResult[] {
-  const { snapshot, alongside, policy } = context;
-  const { purpose, vm, target, request } = question;
-  const others = alongside.filter((move) => move.vm !== vm.id);
-  const followers = request === undefined ? [] : followersOf(context, request);
-  const host = snapshot.hosts.find(({ name }) => name === target);
-  return [
-    ...new RuleIndex(snapshot, [...followers, ...others]).checks(vm, target, isAutomatic(question)),
-    ...(purpose === "migration" && isAutomatic(question) && policy.olderQemu !== true ? olderQemu(facts) : []),
-    new HostReservations(snapshot, others).check(vm, target),
-    host && whyHeld(host),
-  ].filter((check) => check !== undefined);
-}
+const checkDowngrade = ({ policy }: MoveContext, question: VmQuestion, facts: MoveFacts): readonly CheckResult[] =>
+  question.purpose === "migration" && isAutomatic(question) && policy.olderQemu !== true ? olderQemu(facts) : [];
 
 async function checkFiles(
   { world }: MoveContext,
@@ -198,8 +189,28 @@ async function factsFor(
     },
   };
   if (purpose === "restart") return await restartFacts(context, question, isObserved(snapshot, vm), signal);
-  const facts = await gatherFacts(world, question, signal);
+  const facts = await gatherAndRecord(world, question, request, signal);
   return purpose === "migration" ? withControllerVm(world, facts) : facts;
+}
+
+/** Adds the lost packets of the VM to the record as soon as the facts are complete. */
+async function gatherAndRecord(
+  world: InformedWorld,
+  question: MoveQuestion,
+  request: MoveRequest | undefined,
+  signal: AbortSignal,
+): Promise<MoveFacts & LateFacts> {
+  const facts = await gatherFacts(world, question, signal);
+  // The packets of a VM that returns from a host which cuts it off say nothing about its target.
+  if (request?.asked.undoes !== undefined) return facts;
+  const { networks } = world.knowledge;
+  const record = <Traffic extends MoveFacts["guestTraffic"]>(guestTraffic: Traffic): Traffic => {
+    networks.add(lossesOfVm({ ...facts, guestTraffic }, networks));
+    return guestTraffic;
+  };
+  return facts.lateTraffic === undefined
+    ? { ...facts, guestTraffic: record(facts.guestTraffic) }
+    : { ...facts, lateTraffic: facts.lateTraffic.then(record) };
 }
 
 /** Uses the backup of the definition. While the VM's host answers, reads the VM itself, which can still send packets. */
@@ -210,7 +221,7 @@ async function restartFacts(
   signal: AbortSignal,
 ): Promise<MoveFacts> {
   const { vm, target } = question;
-  const live = isUp ? await gatherFacts(world, question, signal) : undefined;
+  const live = isUp ? await gatherAndRecord(world, question, undefined, signal) : undefined;
   // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
   if (live !== undefined && !usesCopy(live)) return withoutSourceTraffic(live);
   const kept = await findDefinitionBackup(store, vm.id);

@@ -16,7 +16,7 @@ import type { Store } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { PlanView } from "../facts/network/plan-network.ts";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { PacketTests } from "../facts/network/packet-tests.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 
 export interface JudgedMove {
@@ -44,7 +44,7 @@ export interface MoveContext {
   readonly alongside: readonly MoveRequest[];
   readonly planned?: readonly Arrival[];
   readonly dirtyRate: DirtyRates;
-  readonly vlanProofs: VlanProofCache;
+  readonly vlanProofs: PacketTests;
   readonly rates: RateOffers;
   readonly shareBps?: number;
   readonly policy: AutomationPolicy;

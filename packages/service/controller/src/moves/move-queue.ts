@@ -26,7 +26,7 @@ import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/network/vlan-proof-cache.ts";
+import type { PacketTests } from "../facts/network/packet-tests.ts";
 import { reportOf } from "./report.ts";
 import { executeMove, cancelledReport, endBeforeTransfer, runningOn } from "./execute-move.ts";
 import type { ExecuteOptions } from "./execute-move.ts";
@@ -67,7 +67,7 @@ export interface MoveQueueOptions {
   /** Never rejects. */
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofCache;
+  readonly vlanProofs: PacketTests;
   readonly rates: RateLimiter;
   readonly moveEvents: MoveEvents;
   readonly taskLog: TaskLog;
@@ -79,6 +79,7 @@ export interface MoveQueueOptions {
   readonly policy: AutomationPolicy;
   /** True if the reason for an automatic migration has ended since it was planned. */
   readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
+  readonly setNames: ExecuteOptions["setNames"];
   readonly otherWork: OtherWork;
   readonly onReport: (report: MoveReport, request: MoveRequest) => void;
 }

@@ -147,6 +147,10 @@ export const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: Move
     code: "move.storage-lost",
     message: `${target} lost the storage of the VM's disks, so the migration was cancelled. The VM stays on its host`,
   }),
+  network: ({ target }) => ({
+    code: "move.network-lost",
+    message: `${target} lost a network of the VM, so the migration was cancelled. The VM stays on its host`,
+  }),
   stalled: ({ target }) => ({
     code: "move.stalled",
     message: `${target} received no more data, so the migration was cancelled. The VM stays on its host`,

@@ -125,6 +125,7 @@ export class FabricAccess implements FabricPlane {
     await cluster.observe(signal);
     const snapshot = cluster.own();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
+    const readAt = world.clock.timestamp();
     const reading = readFabric(world, signal, { freshAt: isFresh ? "all" : [] });
     const [hosts, { vms, placed, hosts: places, silent }] = await Promise.all([
       readLinuxHosts(world, up, reading, signal),
@@ -151,12 +152,14 @@ export class FabricAccess implements FabricPlane {
     return {
       ...answer,
       matrix:
-        tested.length === 0 || (hasOnlyPackets && knowledge.readiness.size === 0)
+        tested.length === 0 || (hasOnlyPackets && knowledge.hostChecks.size === 0)
           ? undefined
           : networkMatrix({
               knowledge,
               inventory: world.inventory,
               fabric: hasOnlyPackets ? emptyFabric : answer.fabric,
+              readAt,
+              silent: answer.silent,
               snapshot,
               hosts: tested,
               vms: placed,

@@ -1,18 +1,17 @@
 /** Lets all hosts exchange the test frames of all networks at once, and repeats this for the networks that stay open. */
-import { hostGroups, unknown } from "@trunkline/migration";
+import { hostGroups } from "@trunkline/migration";
 import type { HostGroups, NetworkMember, TestPass } from "@trunkline/migration";
 import { grouped } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { noShell } from "@trunkline/ports";
-import type { LabelledFrame, World } from "@trunkline/ports";
+import type { LabelledFrames } from "@trunkline/ports";
+import { captureAt, whileSending } from "../facts/network/exchange-frames.ts";
+import type { Capture, ExchangeWorld } from "../facts/network/exchange-frames.ts";
 import { labelOf } from "../facts/network/frame-senders.ts";
 import type { Inlet, NetworkEnd } from "./network-end.ts";
 
 const limits = {
   /** Listening time of each pass in seconds. Later passes are longer, because a busy host may have started late. */
   passesS: [3, 6, 8, 16, 16],
-  /** Two hosts must have taken part together for this long before silence counts. */
-  overlapS: 3,
   /** Captures that a host runs at the same time. */
   devices: 32,
 } as const;
@@ -34,18 +33,17 @@ interface OpenNetwork {
   readonly labels: ReadonlyMap<HostName, string>;
 }
 
-interface Capture {
+interface HostCapture extends Pick<Capture, "activeSenders"> {
   readonly devices: readonly string[];
   readonly frames: ReadonlySet<string>;
-  readonly endMs: number;
 }
 
-type PassWorld = Pick<World, "packets" | "clock">;
-
+/** @param onDoubt is called before a further pass, for each host that has not been seen in a network so far. */
 export async function exchangeUntilKnown(
-  world: PassWorld,
+  world: ExchangeWorld,
   networks: ReadonlyMap<string, readonly Member[]>,
   signal: AbortSignal,
+  onDoubt?: (host: HostName) => void,
 ): Promise<FrameResults> {
   const failures = new Map<HostName, string>();
   const standbyInlets = new Set<Inlet>();
@@ -53,16 +51,16 @@ export async function exchangeUntilKnown(
   const able = (members: readonly Member[]): readonly Member[] => members.filter(({ host }) => !failures.has(host));
   for (const seconds of limits.passesS) {
     const open = tests.flatMap(({ id, all, passes }) => {
-      const { nextSenders } = hostGroups(able(all), passes);
+      const { nextSenders, groups } = hostGroups(able(all), passes);
+      if (passes.length > 0 && nextSenders.length > 0) for (const host of groups.slice(1).flat()) onDoubt?.(host);
       const labels = new Map(nextSenders.map((host) => [host, labelOf(`${world.clock.timestamp()} ${host} ${id}`)]));
       return labels.size === 0 ? [] : [{ members: able(all), labels, passes }];
     });
     if (open.length === 0) break;
     const captures = await exchange(world, open, seconds, failures, signal);
     signal.throwIfAborted();
-    const endOf = (host: HostName): number => captures.get(host)?.endMs ?? Number.NaN;
-    const overlap: TestPass["overlap"] = (one, other) =>
-      Math.abs(endOf(one) - endOf(other)) < (seconds - limits.overlapS) * 1000;
+    const overlap: TestPass["overlap"] = (sender, listener) =>
+      captures.get(listener)?.activeSenders.includes(sender) === true;
     for (const { members, labels, passes } of open) {
       const heard = new Map<HostName, readonly HostName[]>();
       for (const { host, inlets } of members) {
@@ -85,33 +83,45 @@ export async function exchangeUntilKnown(
   };
 }
 
-/** Runs one command on each host. Adds the hosts on which it fails to `failures`. */
+/** Each host listens with one command. Adds the hosts that cannot send or listen to `failures`. */
 async function exchange(
-  world: PassWorld,
+  world: ExchangeWorld,
   open: readonly OpenNetwork[],
   seconds: number,
   failures: Map<HostName, string>,
   signal: AbortSignal,
-): Promise<ReadonlyMap<HostName, Capture>> {
+): Promise<ReadonlyMap<HostName, HostCapture>> {
   const ends = open.flatMap(({ members, labels }) =>
     members.map((member) => ({ ...member, label: labels.get(member.host) })),
   );
-  const captures = new Map<HostName, Capture>();
-  await Promise.all(
-    [...grouped(ends, ({ host }) => host)].map(async ([host, own]) => {
-      const frames = own.flatMap(({ frame, label }) => (label === undefined ? [] : [{ ...frame, label }]));
-      const devices = [...new Set(own.flatMap(({ inlets }) => inlets.map(({ device }) => device)))].slice(
-        0,
-        limits.devices,
-      );
-      const answer =
-        (await world.packets(host)?.exchangeFrames({ frames, devices, seconds }, signal)) ?? unknown(noShell);
-      if (answer.known)
-        captures.set(host, { devices, frames: new Set(answer.value.map(keyOf)), endMs: world.clock.nowMs() });
-      else failures.set(host, answer.why);
+  const byHost = [...grouped(ends, ({ host }) => host)];
+  const frames = new Map(
+    byHost.flatMap(([host, own]) => {
+      const sent = own.flatMap(({ frame, label }) => (label === undefined ? [] : [{ ...frame, label }]));
+      return sent.length === 0 ? [] : [[host, sent] as const];
     }),
   );
+  const captures = new Map<HostName, HostCapture>();
+  await whileSending(world, { frames, pace: "steady" }, signal, async (sending) => {
+    await Promise.all(
+      byHost.map(async ([host, own]) => {
+        const all = new Set(own.flatMap(({ inlets }) => inlets.map(({ device }) => device)));
+        const devices = [...all].slice(0, limits.devices);
+        // A sender that fails must not make the listeners fail too.
+        const { arrivals, activeSenders } = await captureAt(
+          world,
+          host,
+          { devices, seconds },
+          { ...sending, until: signal },
+        );
+        if (arrivals.known) captures.set(host, { devices, activeSenders, frames: new Set(arrivals.value.map(keyOf)) });
+        else failures.set(host, arrivals.why);
+      }),
+    );
+    for (const [host, why] of sending.failures) if (!failures.has(host)) failures.set(host, why);
+  });
   return captures;
 }
 
-const keyOf = ({ device, tags, label }: LabelledFrame): string => `${device} ${tags.join()} ${label}`;
+const keyOf = ({ device, tags, label }: Pick<LabelledFrames, "device" | "tags" | "label">): string =>
+  `${device} ${tags.join()} ${label}`;

@@ -1,5 +1,5 @@
 /** Finds where a host sends and receives the test frames of a network. Pure. */
-import { bridgeOfNic, networkOfNic } from "@trunkline/migration";
+import { bridgeOfNic, networkOfNic, pathMtuOf } from "@trunkline/migration";
 import type { NetworkTest, UsedNetwork } from "@trunkline/migration";
 import { commandLine, renamedNic } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
@@ -23,6 +23,8 @@ export interface NetworkEnd {
   readonly frame: TestFrame;
   readonly inlets: readonly Inlet[];
   readonly isTagged: boolean;
+  /** The smallest MTU of the bridge and its uplinks. */
+  readonly mtu: number | undefined;
 }
 
 /** Returns an outcome if the host's own configuration leaves nothing to test. */
@@ -65,9 +67,11 @@ export function networkEnd(
   const senders = uplinks.map((uplink) => portSender(end, uplink));
   const { device, mac, tags } = senders.find((sender) => sender.mac.known) ?? portSender(end, first);
   if (!mac.known) return untested(mac.why);
+  const bridge = bridgeOfNic(nic, networking);
   return {
     host,
     uplinks,
+    mtu: (bridge && pathMtuOf(bridge)) ?? linkOf(networking, name)?.mtu,
     frame: { device, mac: mac.value, tags },
     inlets: uplinks.flatMap((uplink) => inletsOf(uplink, networking)),
     isTagged: uplinks.every((one) => one.outerVlan !== undefined || (one.sends !== 0 && !one.accepts.includes(0))),

@@ -3,12 +3,11 @@
  * uses it, so both hosts send and the rest of the cluster is left alone.
  */
 import { indexFabric } from "@trunkline/fabric";
-import { isRouted, usedNetworks } from "@trunkline/migration";
+import { isRouted, notTested, usedNetworks } from "@trunkline/migration";
 import type { PlacedVm, UsedNetwork } from "@trunkline/migration";
 import { commonNetworkName, namesOfHost, networkNameOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import { tryRead } from "../concurrency/try-read.ts";
-import { VlanProofCache, isGap } from "../facts/network/vlan-proof-cache.ts";
 import { activeCablesOf } from "../facts/network/vlan-proof-place.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { fabricNow } from "../network/fabric-now.ts";
@@ -17,6 +16,8 @@ import type { NetworkingReading } from "../network/host-bridges.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { networkEnd } from "./network-end.ts";
 import type { TestOutcome } from "./network-end.ts";
+import { testWithVm } from "./test-with-vm.ts";
+import type { ReadHost } from "./test-with-vm.ts";
 import { testNetworks } from "./test-networks.ts";
 
 const limits = {
@@ -35,8 +36,6 @@ export interface NetworkAtHost extends Pick<TestOutcome, "state" | "message"> {
   readonly name: string;
   readonly aliases: readonly string[];
 }
-
-type ReadHost = (host: HostName) => Promise<NetworkingReading>;
 
 /** @param vms the running VMs of the other hosts. */
 export async function testNetworksAt(
@@ -58,10 +57,14 @@ export async function testNetworksAt(
   const pairs = new Map(networks.map((network) => [network, [partnersOf(network)[0]?.host ?? host, host]]));
   const hosts = [...new Set([...pairs.values()].flat())];
   const networkings = new Map(await Promise.all(hosts.map(async (name) => [name, await read(name)] as const)));
-  const cells = await testNetworks(world, networks, networkings, signal, pairs);
+  const found = await testNetworks(world, { networks, hosts: networkings, only: pairs }, signal);
+  // With only two hosts in a test, nothing shows that a fault is the partner's.
+  knowledge.networks.add(found.filter((one) => one.host === host));
   const results: NetworkAtHost[] = [];
   let speakers = 0;
-  for (const { network, outcome: ofFrames } of cells.filter((cell) => cell.host === host)) {
+  for (const network of networks) {
+    const own = found.filter((one) => one.host === host && one.network === network.id && one.bytes === undefined);
+    const ofFrames = own.find(({ state }) => state === "missing") ?? own.at(-1) ?? notTested;
     const isOpen =
       ofFrames.state === "unknown" || (ofFrames.state === "ok" && hasSeveralCables(network, host, await read(host)));
     let ofVm: TestOutcome | undefined;
@@ -71,7 +74,7 @@ export async function testNetworksAt(
       ofVm = await testWithVm(world, { network, user, host, read }, signal);
     }
     const outcome = ofVm ?? ofFrames;
-    const last = knowledge.networkTest(host, network.id);
+    const last = knowledge.networks.reach(network.id, host);
     const { state, message } = outcome.state === "unknown" && last?.state === "missing" ? last : outcome;
     results.push({ state, message, label: network.label, ...namesOf(world, network) });
   }
@@ -83,35 +86,6 @@ export async function testNetworksAt(
 function hasSeveralCables(network: UsedNetwork, host: HostName, networking: NetworkingReading): boolean {
   const end = networkEnd(network, host, networking);
   return "uplinks" in end && end.uplinks.flatMap(activeCablesOf).length > 1;
-}
-
-interface VmTest {
-  readonly network: UsedNetwork;
-  readonly user: PlacedVm;
-  readonly host: HostName;
-  readonly read: ReadHost;
-}
-
-/** Runs the packet test of a migration, which needs no tcpdump and tries each member of a bond. */
-async function testWithVm(
-  world: InformedWorld,
-  { network, user, host: target, read }: VmTest,
-  signal: AbortSignal,
-): Promise<TestOutcome | undefined> {
-  const { knowledge, inventory } = world;
-  const [sourceNetworking, networking] = await Promise.all([read(user.host), read(target)]);
-  const own = usedNetworks([user], knowledge.bridges, inventory).find(({ id }) => id === network.id);
-  if (own === undefined) return undefined;
-  const vm = { ...user.vm, nics: user.vm.nics.filter(({ mac }) => mac === own.nic.mac) };
-  const question = { vm, source: user.host, target, sourceNetworking, targetNetworking: own.on(target, networking) };
-  const proofs = await tryRead(new VlanProofCache(world, knowledge).prove(question, signal));
-  const [proof] = proofs.known ? proofs.value : [];
-  if (proof === undefined) return undefined;
-  if (isGap(proof)) return { state: "missing", message: `packets are lost between ${vm.name} and ${target}` };
-  // A trunk's packet proves only the VLAN in which it was sent.
-  const isOtherVlan = own.nic.vlans.some((vlan) => proof.untested?.includes(`VLAN ${vlan}`) === true);
-  const isHeard = proof.isHeard.known && proof.isHeard.value && !isOtherVlan;
-  return isHeard ? { state: "ok", message: `packets of ${vm.name} arrive at ${target}` } : undefined;
 }
 
 function namesOf({ inventory }: InformedWorld, { nic, users }: UsedNetwork): Pick<NetworkAtHost, "name" | "aliases"> {

@@ -40,7 +40,7 @@ export class ReadinessLoop {
   readonly tested = new Signal<void>();
   readonly #options: ReadinessLoopOptions;
   readonly #work = new SharedWork<void>();
-  #last = { atMs: -Infinity, subjects: new Set<string>(), hasChanged: false };
+  #last = { atMs: -Infinity, subjects: new Set<string>(), hasChanged: false, version: 0 };
 
   constructor(options: ReadinessLoopOptions) {
     this.#options = options;
@@ -60,8 +60,8 @@ export class ReadinessLoop {
     });
   }
 
-  /** The host may have booted with another configuration. */
-  hostCameBack(host: HostName): void {
+  /** For a host that may have booted with another configuration, or on which a VM was cut off. */
+  testAgain(host: HostName): void {
     this.#last.subjects.delete(host);
   }
 
@@ -93,13 +93,19 @@ export class ReadinessLoop {
     const [hosts, vms] = [this.#hosts(), await this.#vms(signal)];
     const version = world.knowledge.readinessVersion;
     // A test that fails is repeated as soon as one with a changed result.
-    this.#last = { atMs: world.clock.nowMs(), subjects: new Set(this.#subjects(vms)), hasChanged: true };
+    this.#last = {
+      atMs: world.clock.nowMs(),
+      subjects: new Set(this.#subjects(vms)),
+      hasChanged: true,
+      version: Infinity,
+    };
     try {
       await testHosts(world, { hosts, vms, migrations }, signal);
     } finally {
       world.knowledge.testedPlaces = grouped(vms, ({ vm }) => vm.id);
     }
     this.#last.hasChanged = version !== world.knowledge.readinessVersion;
+    this.#last.version = world.knowledge.networks.version;
     this.tested.emit();
   }
 
@@ -112,6 +118,8 @@ export class ReadinessLoop {
     const { atMs, subjects, hasChanged } = this.#last;
     const ageMs = world.clock.nowMs() - atMs;
     if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;
+    // Another test has found a gap or a repair, which may concern more hosts.
+    if (world.knowledge.networks.version > this.#last.version) return true;
     const vms = await this.#vms(signal);
     return this.#subjects(vms).some((subject) => !subjects.has(subject)) || vms.some((vm) => this.#isNewInGap(vm));
   }
@@ -121,18 +129,14 @@ export class ReadinessLoop {
     const { knowledge } = this.#options.world;
     return (
       knowledge.hasArrivedSinceTest(placed) &&
-      this.#networksOf(placed).some((id) => knowledge.networkTest(placed.host, id)?.state === "missing")
+      this.#networksOf(placed).some((id) => knowledge.networks.reach(id, placed.host)?.state === "missing")
     );
   }
 
-  /** Returns the hosts, the networks, and the gaps that the checks of migrations have found. */
+  /** Returns the hosts, the networks and the MTUs in them. */
   #subjects(vms: readonly PlacedVm[]): readonly string[] {
-    const { gaps } = this.#options.world.knowledge.packetTests;
-    return [
-      ...this.#hosts(),
-      ...vms.flatMap((vm) => this.#networksOf(vm)),
-      `gaps ${[...gaps.keys()].toSorted().join()}`,
-    ];
+    const sizes = vms.flatMap(({ vm }) => vm.nics.flatMap(({ mtu }) => (mtu === undefined ? [] : [`MTU ${mtu}`])));
+    return [...this.#hosts(), ...vms.flatMap((vm) => this.#networksOf(vm)), ...sizes];
   }
 
   #networksOf({ vm, host }: PlacedVm): readonly string[] {

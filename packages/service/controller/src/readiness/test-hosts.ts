@@ -1,8 +1,7 @@
 /** Tests whether each host is ready for the VMs of the cluster. The controller and `doctor` both ask here. */
-import { doPortsLack, migrationNetworkId, usedNetworks } from "@trunkline/migration";
-import type { HostReadiness, NetworkTest, PlacedVm } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
-import type { HostFacts, HostName } from "@trunkline/model";
+import { migrationNetworkId, portsObservation, usedNetworks } from "@trunkline/migration";
+import type { HostChecks, NetworkTest, Observation, PlacedVm, UsedNetwork } from "@trunkline/migration";
+import type { HostFacts, HostName, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { OtherMigration } from "../facts/network/migration-ports.ts";
@@ -10,17 +9,27 @@ import { withKnowledge } from "../knowledge/knowledge.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { fabricNow } from "../network/fabric-now.ts";
 import { networkingOf } from "../network/host-bridges.ts";
+import { recordPorts } from "../network/network-matrix.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import { VmDescriptions } from "../network/vm-descriptions.ts";
 import { checkHost, testMigrationNetwork } from "./host-checks.ts";
 import { testNetworks } from "./test-networks.ts";
+import { testWithVm } from "./test-with-vm.ts";
+import type { ReadHost, VmTest } from "./test-with-vm.ts";
+
+const limits = {
+  /** VMs that send packets after one test, where the frames of the hosts could not disprove a loss. */
+  speakers: 4,
+  /** Time for which the tests of a network are kept after its last running VM has gone. */
+  unusedMs: 60 * 60_000,
+} as const;
 
 export interface HostsToTest {
   /** The hosts that answer. */
   readonly hosts: readonly HostName[];
   readonly vms: readonly PlacedVm[];
-  readonly migrations: () => readonly OtherMigration[];
+  readonly migrations: () => readonly (OtherMigration & { readonly vm: VmId })[];
 }
 
 /** Adds the results to the world's knowledge. */
@@ -46,8 +55,13 @@ export async function testHosts(
   const { bridges } = knowledge;
   const networks = usedNetworks(vms, bridges, inventory);
   const cluster = { world, fabric, reading, networkings, networks, vms, migrations };
-  const [cells, checked] = await Promise.all([
-    testNetworks(world, networks, networkings, signal),
+  const startedAt = world.clock.timestamp();
+  const ports = networks.flatMap((network) =>
+    hosts.map((host) => portsObservation({ fabric, bridges, network, host }, startedAt)),
+  );
+  recordPorts(knowledge, ports, reading.silent);
+  const [found, checked] = await Promise.all([
+    testNetworks(world, { networks, hosts: networkings }, signal),
     Promise.all(
       hosts.map(async (host) => ({
         host,
@@ -58,22 +72,48 @@ export async function testHosts(
   ]);
   signal.throwIfAborted();
   const testedAt = world.clock.timestamp();
-  const cellsOf = grouped(cells, ({ host }) => host);
-  for (const { host, path, checks } of checked) {
-    const outcomes = (cellsOf.get(host) ?? []).map(
-      ({ network, outcome }) =>
-        [network.id, { ...outcome, doPortsLack: doPortsLack({ fabric, bridges, network, host }) }] as const,
-    );
-    const tests = [...outcomes, [migrationNetworkId, path] as const].map(
-      ([id, outcome]) => [id, unlessInDoubt({ ...outcome, testedAt }, knowledge.networkTest(host, id))] as const,
-    );
+  const keyOf = ({ host, network }: Observation): string => `${host} ${network}`;
+  const lacking = new Set(ports.filter(({ state }) => state === "missing").map(keyOf));
+  const used = new Set([migrationNetworkId, ...networks.map(({ id }) => id)]);
+  for (const { host, checks } of checked) {
     const isInDoubt = (rule: string): boolean =>
       checks.some((check) => check.rule === rule && check.severity === "unknown");
-    const held =
-      knowledge.readiness.get(host)?.checks.filter(({ severity, rule }) => severity === "block" && isInDoubt(rule)) ??
-      [];
-    knowledge.recordReadiness(host, { testedAt, networks: Object.fromEntries(tests), checks: [...checks, ...held] });
+    const before = knowledge.hostChecks.get(host)?.checks ?? [];
+    const held = before.filter(({ severity, rule }) => severity === "block" && isInDoubt(rule));
+    knowledge.recordHostChecks(host, { testedAt, checks: [...checks, ...held] });
+    knowledge.networks.forgetUnused(host, used, new Date(Date.parse(testedAt) - limits.unusedMs).toISOString());
   }
+  const ofPaths = { network: migrationNetworkId, by: "cluster", peers: [], testedAt } as const;
+  knowledge.networks.add([
+    ...found.map((one) => ({ ...one, doPortsLack: lacking.has(keyOf(one)) })),
+    ...checked.map(({ host, path }) => ({ ...path, ...ofPaths, host })),
+  ]);
+  const read: ReadHost = async (host) => await networkingOf(world, host, reading, signal);
+  const tests = openLosses(world, { hosts, migrations }, networks, found).slice(0, limits.speakers);
+  await Promise.all(tests.map(async (test) => await testWithVm(world, { ...test, read }, signal)));
+}
+
+/** Returns the losses that the frames of the hosts have neither confirmed nor disproved, with a VM that can test them. */
+function openLosses(
+  { knowledge }: InformedWorld,
+  { hosts, migrations }: Omit<HostsToTest, "vms">,
+  networks: readonly UsedNetwork[],
+  found: readonly Observation[],
+): readonly Omit<VmTest, "read">[] {
+  const confirmed = found.filter(({ state, bytes }) => state === "missing" && bytes === undefined);
+  // An announcement must not cross the VM's own switch-over.
+  const canSend = ({ vm, host }: PlacedVm): boolean =>
+    hosts.includes(host) && !migrations().some((move) => move.vm === vm.id);
+  return networks.flatMap((network) =>
+    hosts.flatMap((host) => {
+      const loss = knowledge.networks.reach(network.id, host, { counts: ({ by }) => by !== "ports" });
+      if (loss?.state !== "missing" || confirmed.some((one) => one.host === host && one.network === network.id))
+        return [];
+      const users = network.users.filter((user) => user.host !== host && canSend(user));
+      const user = users.find((one) => loss.peers.includes(one.host)) ?? users[0];
+      return user === undefined ? [] : [{ network, user, host }];
+    }),
+  );
 }
 
 /** Tests the hosts without a controller. A paused VM counts as a migration that arrives. */
@@ -85,20 +125,24 @@ export async function testHostsOnce(
   const world = withKnowledge(given);
   const all = observed.flatMap(({ vms }) => vms.map((vm) => ({ ...vm, isLastSeen: false })));
   const { placed: vms } = await new VmDescriptions(world).read({ vms: all }, signal);
-  const migrations = () => all.flatMap(({ power, host }) => (power === "paused" ? [{ target: host }] : []));
+  const migrations = () => all.flatMap(({ id, power, host }) => (power === "paused" ? [{ vm: id, target: host }] : []));
   await testHosts(world, { hosts: observed.map(({ host }) => host).toSorted(), vms, migrations }, signal);
-  const { readiness, bridges } = world.knowledge;
-  const labels = new Map(usedNetworks(vms, bridges, world.inventory).map(({ id, label }) => [id, label]));
-  return new Map([...readiness].map(([host, found]) => [host, { ...found, labels }]));
+  const { hostChecks, bridges, networks: record } = world.knowledge;
+  const used = usedNetworks(vms, bridges, world.inventory);
+  const labels = new Map(used.map(({ id, label }) => [id, label]));
+  const networksAt = (host: HostName): LabelledReadiness["networks"] =>
+    Object.fromEntries(
+      [...used, { id: migrationNetworkId, mtu: undefined }].flatMap(({ id, mtu: bytes }) => {
+        const found = record.reach(id, host, { bytes });
+        return found === undefined ? [] : [[id, found]];
+      }),
+    );
+  return new Map([...hostChecks].map(([host, found]) => [host, { ...found, labels, networks: networksAt(host) }]));
 }
 
-export interface LabelledReadiness extends HostReadiness {
+export interface LabelledReadiness extends HostChecks {
+  /** By the ID of the network. */
+  readonly networks: Readonly<Record<string, NetworkTest>>;
   /** The networks of VMs, by their ID. */
   readonly labels: ReadonlyMap<string, string>;
-}
-
-/** A missing network stays missing until a test proves something else. */
-function unlessInDoubt(test: NetworkTest, before: NetworkTest | undefined): NetworkTest {
-  if (before?.state !== "missing" || test.state === "ok") return test;
-  return test.state === "unknown" ? before : { ...test, isCertain: test.isCertain === true || before.isCertain };
 }

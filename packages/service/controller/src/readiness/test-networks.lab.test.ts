@@ -1,9 +1,12 @@
 /** The test frames pass real bridges, and tcpdump finds them. */
 import { unknown, usedNetworks } from "@trunkline/migration";
+import type { Observation } from "@trunkline/migration";
+import { framesContract } from "@trunkline/contracts";
 import { nic, vm } from "@trunkline/migration/testing";
 import { hostName } from "@trunkline/model";
 import { describe, expect, test } from "vitest";
 import { BridgedHosts, on } from "../facts/network/bridged-hosts.fixture.ts";
+import { captureAt, whileSending } from "../facts/network/exchange-frames.ts";
 import { networkingOf } from "../network/host-bridges.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { testNetworks } from "./test-networks.ts";
@@ -13,16 +16,20 @@ import { testNetworksAt } from "./networks-at-host.ts";
 const never = new AbortController().signal;
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 
-async function statesOn({ world }: BridgedHosts): Promise<readonly string[]> {
+async function observe(world: InformedWorld, mtu?: number): Promise<readonly Observation[]> {
   const reading = readFabric(world, never);
   const hosts = new Map(
     await Promise.all(
       world.inventory.hosts.map(async ({ name }) => [name, await networkingOf(world, name, reading, never)] as const),
     ),
   );
-  const networks = usedNetworks([{ vm: vm({ nics: [nic({ vlans: [] })] }), host: h1 }], hosts);
-  return (await testNetworks(world, networks, hosts, never))
-    .map(({ host, outcome }) => `${host} ${outcome.state}`)
+  const networks = usedNetworks([{ vm: vm({ nics: [nic({ vlans: [], mtu })] }), host: h1 }], hosts);
+  return await testNetworks(world, { networks, hosts }, never);
+}
+
+async function statesOn({ world }: BridgedHosts): Promise<readonly string[]> {
+  return (await observe(world))
+    .flatMap(({ host, state, by }) => (by === "cluster" ? `${host} ${state}` : []))
     .toSorted();
 }
 
@@ -40,13 +47,13 @@ describe.runIf(process.getuid?.() === 0)("the test of networks", () => {
 
   test.each(["test frames", "packets"])("one host is tested with %s", async (means) => {
     const hosts = new BridgedHosts();
-    const exchangeFrames = async () => unknown("the host cannot exchange frames");
+    const captureTestFrames = async () => unknown("the host cannot capture test frames");
     const world: InformedWorld = {
       ...hosts.world,
       fabricDocument: async () => undefined,
       packets: (host) => {
         const packets = hosts.world.packets(host);
-        return packets && (means === "packets" ? { ...packets, exchangeFrames } : packets);
+        return packets && (means === "packets" && host === h2 ? { ...packets, captureTestFrames } : packets);
       },
     };
     const tested = async () =>
@@ -69,21 +76,42 @@ describe.runIf(process.getuid?.() === 0)("the test of networks", () => {
       label: String(at).padStart(8, "0"),
     }));
     const frames = sent.map((frame) => ({ ...frame, mac: "02:00:00:00:00:01" }));
-    const [, received] = await Promise.all([
-      world.packets(h1)?.exchangeFrames({ frames, devices: ["eth0"], seconds: 6 }, never),
-      world.packets(h2)?.exchangeFrames({ frames: [], devices: ["lo", "eth0"], seconds: 6 }, never),
-    ]);
-    expect(received?.known === true ? new Set(received.value) : received).toEqual(new Set(sent));
+    const senders = { frames: new Map([[h1, frames]]), pace: "steady" } as const;
+    const { arrivals } = await whileSending(
+      world,
+      senders,
+      never,
+      async (sending) => await captureAt(world, h2, { devices: ["lo", "eth0"], seconds: 6 }, sending),
+    );
+    const received = arrivals.known ? arrivals.value.map(({ device, tags, label }) => ({ device, tags, label })) : [];
+    expect(new Set(received)).toEqual(new Set(sent));
   });
 
-  test.each([
-    ["listen", { frames: [], devices: ["eth0", "absent"] }],
-    [
-      "send",
-      { frames: [{ device: "absent", mac: "02:00:00:00:00:01", tags: [], label: "00000001" }], devices: ["eth0"] },
-    ],
-  ])("a host that cannot %s gives no result", async (_, exchange) => {
-    const answer = await new BridgedHosts().world.packets(h1)?.exchangeFrames({ ...exchange, seconds: 1 }, never);
-    expect(answer).toEqual({ known: false, why: expect.stringContaining("absent") as string });
+  test.for(framesContract)("$duty", async ({ check }) => {
+    const { world } = new BridgedHosts();
+    const [sender, listener] = [world.packets(h1), world.packets(h2)];
+    if (sender === undefined || listener === undefined) throw new Error("the hosts have no shell");
+    const cut = (): void => void on("sw", "ip link set h2 nomaster");
+    await expect(check({ sender, listener, device: "eth0", clock: world.clock, cut })).resolves.toBeUndefined();
+  });
+
+  test.for([
+    ["no device", "true", []],
+    ["a switch port", "ip link set h3 mtu 1500", ["h3 cluster"]],
+  ] as const)("finds the MTU of a VM if %s is too small", async ([, fault, expected]) => {
+    const { world } = new BridgedHosts();
+    for (const machine of ["h1", "h2", "h3", "sw"])
+      on(
+        machine,
+        "for name in $(ls /sys/class/net | grep -E '^(eth|vnet|h|client)'); do ip link set dev $name mtu 9000; done",
+      );
+    on("sw", fault);
+    const losses = async (): Promise<readonly string[]> =>
+      (await observe(world, 9_000)).flatMap(({ host, by, state, bytes }) =>
+        state === "missing" && bytes === 9_000 ? `${host} ${by}` : [],
+      );
+    expect(await losses()).toEqual(expected);
+    on("h3", "ip link set eth0 mtu 1500");
+    expect(await losses()).toEqual(["h3 host"]);
   });
 });

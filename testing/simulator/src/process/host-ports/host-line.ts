@@ -47,6 +47,11 @@ export class HostLine {
     return answer(host);
   }
 
+  /** Ends early if the signal aborts. */
+  async wait(ms: number, signal: AbortSignal): Promise<void> {
+    await this.#life.clock.sleep(ms, signal).catch(() => undefined);
+  }
+
   /** Answers a question about something that the simulator does not model. */
   async lacks(what: string, signal: AbortSignal): Promise<Known<never>> {
     return await this.ask(signal, () => unknown(notSimulated(what)));

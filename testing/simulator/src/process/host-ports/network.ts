@@ -1,8 +1,9 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { TrunklineError, remembered } from "@trunkline/model";
-import type { FrameExchange, HostLink, HostPackets, LabelledFrame, NetworkReader, PingRoute } from "@trunkline/ports";
+import { TrunklineError } from "@trunkline/model";
+import type { HostLink, HostPackets, NetworkReader, PingRoute } from "@trunkline/ports";
 import type { Host } from "../../host/host.ts";
+import { simulatedFrames } from "./frames.ts";
 import { notSimulated } from "./host-line.ts";
 import type { HostLine } from "./host-line.ts";
 
@@ -51,12 +52,7 @@ export function simulatedPackets(line: HostLine): HostPackets {
     dropsSilently: async (_route, _mtu, signal) => await line.lacks("limit on the size of packets", signal),
     // Simulated hosts have no firewall.
     isPortOpen: async (to, _port, _patience, signal) => await reaches({ to }, signal),
-    captureFrame: async (_request, signal) => {
-      const answer = await line.lacks("packet capture", signal);
-      signal.throwIfAborted();
-      return answer;
-    },
-    countFrames: async (_request, signal) => await line.lacks("packet capture", signal),
+    ...simulatedFrames(line),
     sampleTraffic: async (nics, seconds, signal) =>
       await line.ask(
         signal,
@@ -70,9 +66,7 @@ export function simulatedPackets(line: HostLine): HostPackets {
           ),
         seconds * 1000,
       ),
-    exchangeFrames: async (exchange, signal) => await exchangeFrames(line, exchange, signal),
     teachBridge: async (_bridge, _port, _addresses, signal) => await line.lacks("raw sockets", signal),
-    sendReverseArp: async (_frames, signal) => await line.lacks("raw sockets", signal),
     sendArpProbes: async (_device, _address, signal) => {
       await line.reach(signal);
     },
@@ -80,35 +74,6 @@ export function simulatedPackets(line: HostLine): HostPackets {
       await line.reach(signal);
     },
   };
-}
-
-/** Sends the frames once, in the middle of the capture. */
-async function exchangeFrames(
-  line: HostLine,
-  { frames, devices, seconds }: FrameExchange,
-  signal: AbortSignal,
-): Promise<Known<readonly LabelledFrame[]>> {
-  const host = await line.ask(signal, known);
-  if (!host.known) return host;
-  if (host.value.spec.hasNoCapture === true) return unknown("tcpdump is missing");
-  const {
-    name,
-    shared: { network },
-  } = host.value;
-  const received: LabelledFrame[] = [];
-  const captures = remembered(network.listeners, name, () => new Set<LabelledFrame[]>()).add(received);
-  const send = (): Known<true> => {
-    for (const frame of frames) network.broadcast(name, frame);
-    return known(true);
-  };
-  const sent = await line.ask(signal, send, seconds * 500);
-  const answer = await line.ask(
-    signal,
-    () => known(received.filter(({ device }) => devices.includes(device))),
-    seconds * 500,
-  );
-  captures.delete(received);
-  return sent.known ? answer : sent;
 }
 
 function linksOf({ name: device, shared: { network } }: Host): readonly HostLink[] {

@@ -2,7 +2,7 @@ import { isCutOff, lastingMtu, untilNextBoot } from "@trunkline/fabric";
 import { commandLine, renamedNic } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
-import { bridgeOfNic, pathMtuOf } from "./nic-facts.ts";
+import { bridgeOfNic, isLocalLibvirtNetwork, lacksUplink, pathMtuOf } from "./nic-facts.ts";
 import type { BridgeMake, HostBridge, HostNetworking, HostUplink } from "./nic-facts.ts";
 import { nicUplinks, vlanByHook } from "./nic-uplinks.ts";
 import { vlansOfNic } from "./vlan-uplinks.ts";
@@ -101,9 +101,19 @@ function sameNetwork(
   const { vm, source, target, vlanProofs } = facts;
   const rule = "same-network";
   const subject = `${target}/${then.name}`;
-  if (now?.uplinks === undefined || then.uplinks === undefined || now.uplinks.length === 0) return [];
+  if (now !== undefined && lacksUplink(now) && !isLocalLibvirtNetwork(nic, facts.sourceNetworking))
+    return [
+      {
+        rule: "host-bound-network",
+        severity: "warn",
+        subject: `${vm.name}/${now.name}`,
+        message: `${now.name} has no uplink on ${source}. The VM loses its connection to the other VMs of this bridge, unless they migrate too.`,
+        fix: `migrate them to ${target} too, or connect ${vm.name} to a bridge that both hosts share`,
+      },
+    ];
+  if (now?.uplinks === undefined || then.uplinks === undefined || lacksUplink(now)) return [];
   const onSource = now.uplinks.map(describe).join(", ");
-  if (then.uplinks.length === 0)
+  if (lacksUplink(then))
     return [
       {
         rule,

@@ -31,8 +31,8 @@ export interface VlanProof {
   readonly hearsOthers?: { readonly source: Known<boolean>; readonly target: Known<boolean> };
   readonly speaker?: string;
   readonly switchPort?: string;
-  /** Time of the test, if it is an earlier one that found a gap and the newest test proved nothing. */
-  readonly heldSince?: string;
+  /** End of the test. Absent: no packet was sent. */
+  readonly testedAt?: string;
 }
 
 /** The test of a NIC whose network has another name on the target, or is missing there. */
@@ -157,6 +157,21 @@ export function bridgeOfNic(nic: NicSource, { bridges, networks, renames }: Host
 
 export const networkOfNic = (nic: VmNic, { networks, renames }: HostNetworking): VirtualNetwork | undefined =>
   networks.known ? networks.value.find(({ name }) => name === renamedNic(nic, renames).network) : undefined;
+
+/** True for isolated and routed networks, and those with NAT. */
+export const isLocalLibvirtNetwork = (nic: VmNic, networking: HostNetworking): boolean =>
+  !["bridge", "macvtap", "hostdev"].includes(networkOfNic(nic, networking)?.forward ?? "bridge");
+
+/** True if no frame of the NIC leaves the host. Undefined if the host's reading lacks the NIC's network. */
+export function endsAtHost(nic: VmNic, networking: HostNetworking): boolean | undefined {
+  if (isLocalLibvirtNetwork(nic, networking)) return true;
+  if (nic.kind === "direct" || networkOfNic(nic, networking)?.forward === "macvtap") return false;
+  const bridge = bridgeOfNic(nic, networking);
+  return bridge && lacksUplink(bridge);
+}
+
+/** libvirt builds its local networks from such bridges. */
+export const lacksUplink = ({ uplinks }: HostBridge): boolean => uplinks?.length === 0;
 
 /**
  * Returns the VLANs that libvirt gives a NIC on this host: those of its definition, else those of its port group or of

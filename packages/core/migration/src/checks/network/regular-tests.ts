@@ -1,83 +1,123 @@
-/** Uses the regular tests of hosts where the checks of a VM prove nothing, for example because the VM cannot send. */
+/** Uses earlier observations where the checks of a VM prove nothing, for example because the VM cannot send. */
 import { indexFabric, judgeNic } from "@trunkline/fabric";
-import type { CheckResult, VmNic } from "@trunkline/model";
-import { migrationNetworkId, networksOfNic } from "../../matrix/used-networks.ts";
-import type { NetworkTest } from "../../matrix/used-networks.ts";
+import { hostName } from "@trunkline/model";
+import type { CheckResult, HostName, VmNic } from "@trunkline/model";
+import type { Observation, ReachQuestion } from "../../matrix/observations.ts";
+import { migrationNetworkId, networksOnTarget, usedMtu } from "../../matrix/used-networks.ts";
 import type { MoveFacts } from "../facts.ts";
 import { heldText, isConclusive } from "../held-blocks.ts";
-import { bridgeOfNic } from "./nic-facts.ts";
-import type { VlanProof } from "./nic-facts.ts";
+import { endsAtHost } from "./nic-facts.ts";
 import { vlansOfNic } from "./vlan-uplinks.ts";
 import { isRouted } from "./vlan-verdict.ts";
-import { hasRequestedNetwork } from "./network-mapping.ts";
 
-export interface HostReadiness {
+export interface HostChecks {
   readonly testedAt: string;
-  /** By the ID of the network. */
-  readonly networks: Readonly<Record<string, NetworkTest>>;
   readonly checks: readonly CheckResult[];
 }
 
-export interface RegularTests {
-  readonly readiness: ReadonlyMap<string, HostReadiness>;
-  networkTest(host: string, network: string): NetworkTest | undefined;
+export interface ObservedNetworks {
+  reach(network: string, host: HostName, question?: ReachQuestion): Observation | undefined;
 }
 
-const testsOf = (facts: MoveFacts, nic: VmNic, tests: RegularTests) =>
-  networksOfNic(nic, facts.sourceNetworking, facts.source, facts.inventory).map(({ id, label }) => {
-    const here = tests.networkTest(facts.source, id);
-    // The regular tests know only the names that hosts remember.
-    const there = hasRequestedNetwork(facts, nic) ? undefined : tests.networkTest(facts.target, id);
-    return { label, there, areJoined: there?.group !== undefined && there.group === here?.group };
+export interface RegularTests {
+  readonly hostChecks: ReadonlyMap<string, HostChecks>;
+  readonly networks: ObservedNetworks;
+}
+
+export interface NetworkGap extends Observation {
+  readonly label: string;
+}
+
+/** Returns the networks of a NIC that are known not to reach the target. Checks, restarts and running copies ask here. */
+export function gapsOfNic(
+  facts: MoveFacts,
+  nic: VmNic,
+  networks: ObservedNetworks,
+  question: Pick<ReachQuestion, "counts" | "tag"> = {},
+): readonly NetworkGap[] {
+  const { vm, source, target, fabric, sourceNetworking } = facts;
+  if (endsAtHost(nic, sourceNetworking) === true || hasTestedSilence(facts, nic, question.tag)) return [];
+  const asked = { ...question, from: hostName(source), vm: vm.id, bytes: usedMtu(nic, sourceNetworking) };
+  return networksOnTarget(facts, nic).flatMap(({ id, label }) => {
+    const found = networks.reach(id, hostName(target), asked);
+    if (found?.state !== "missing") return [];
+    // LISP forwards no broadcasts between sites.
+    return found.peers.length > 0 && isRouted(indexFabric(fabric), nic.vlans, source, target)
+      ? []
+      : { ...found, label };
   });
+}
+
+/** `vlan-heard` has judged the loss of the VM's own packets, which is harmless if the VM is already cut off. */
+const hasTestedSilence = ({ vlanProofs }: MoveFacts, { mac }: VmNic, tag: number | undefined): boolean =>
+  tag === undefined &&
+  vlanProofs.some((proof) => proof.mac === mac && isConclusive(proof) && proof.isHeard.known && !proof.isHeard.value);
 
 /** Returns the problems of the target that `current` neither reports nor disproves. */
 export function knownProblemsOfTarget(
   facts: MoveFacts,
   current: readonly CheckResult[],
-  tests: RegularTests,
+  { hostChecks, networks }: RegularTests,
 ): readonly CheckResult[] {
-  const { vm, source, target, vlanProofs, fabric } = facts;
+  const { vm, source, target } = facts;
   if (source === target) return [];
-  // After a failure of the source, a passed test may be that of a VM on any other host.
-  const counts = (proof: VlanProof): boolean =>
-    isConclusive(proof) && (facts.sourceHost.known || (proof.isHeard.known && !proof.isHeard.value));
-  const untested = vm.nics.filter((nic) => !vlanProofs.some((proof) => proof.mac === nic.mac && counts(proof)));
-  const gaps = untested.flatMap((nic) =>
-    testsOf(facts, nic, tests).flatMap(({ label, there, areJoined }): readonly CheckResult[] => {
-      if (there?.state !== "missing" || there.group === undefined || areJoined) return [];
-      if (isRouted(indexFabric(fabric), nic.vlans, source, target)) return [];
-      // `vlan-trunked` judges the ports as they are now.
-      if (there.doPortsLack === true && areSwitchesRead(facts, nic)) return [];
-      // Without a third host, the fault may be on the side of the failed source.
-      const severity = there.isCertain === true || facts.sourceHost.known ? "block" : "warn";
-      const message = heldText(`${label} does not reach ${target}: ${there.message}`, there.testedAt);
-      const fix = `${there.fix ?? "repair the network"}; then test again: trunkline network check`;
-      return [{ rule: "vlan-heard", severity, subject: `${vm.name}/${nic.mac}`, message, fix }];
-    }),
+  const gaps = vm.nics.flatMap((nic) =>
+    gapsOfNic(facts, nic, networks, { counts: (loss) => !isReadAgain(facts, nic, loss) }).map((gap) =>
+      gapCheck(facts, nic, gap),
+    ),
   );
-  const { checks = [], testedAt = tests.networkTest(target, migrationNetworkId)?.testedAt ?? "" } =
-    tests.readiness.get(target) ?? {};
+  const isReported = ({ rule, subject }: CheckResult): boolean =>
+    current.some((check) => check.severity === "block" && check.rule === rule && check.subject === subject);
+  const path = networks.reach(migrationNetworkId, hostName(target));
+  const { checks = [], testedAt = path?.testedAt ?? "" } = hostChecks.get(target) ?? {};
   const isOpen = ({ rule, subject }: CheckResult): boolean =>
     current.some(
       (check) => check.severity === "unknown" && check.rule === rule && [check.subject, target].includes(subject),
     );
-  const { state, isCertain, message = "", fix } = tests.networkTest(target, migrationNetworkId) ?? {};
   const closed: readonly CheckResult[] =
-    state === "missing" && isCertain === true
-      ? [{ rule: "migration-network", severity: "block", subject: target, message, fix }]
+    path?.state === "missing" && path.isCertain === true
+      ? [{ rule: "migration-network", severity: "block", subject: target, message: path.message, fix: path.fix }]
       : [];
   const held = [...checks, ...closed].filter((check) => check.severity === "block" && isOpen(check));
-  return [...gaps, ...held.map((check) => ({ ...check, message: heldText(check.message, testedAt) }))];
+  return [
+    ...gaps.filter((gap) => !isReported(gap)),
+    ...held.map((check) => ({ ...check, message: heldText(check.message, testedAt) })),
+  ];
 }
 
+/** The other checks judge the target's bridges and the switch ports as they are now. */
+function isReadAgain(facts: MoveFacts, nic: VmNic, { by, doPortsLack }: Observation): boolean {
+  if (by === "host") return facts.targetNetworking.unread.linux === undefined;
+  return by === "ports" || (doPortsLack === true && areSwitchesRead(facts, nic));
+}
+
+function gapCheck({ vm, target, sourceHost }: MoveFacts, nic: VmNic, gap: NetworkGap): CheckResult {
+  const { label, by, bytes, isCertain = false, message, testedAt, fix = "repair the network" } = gap;
+  // Without a controller, only a running VM can disprove what its packets have shown.
+  const isProof = sourceHost.known && nic.port === undefined ? by !== "vm" : true;
+  // Without a third host, the fault may be on the side of the failed source.
+  const isOfTarget = isCertain || (sourceHost.known && bytes === undefined);
+  return {
+    rule: bytes === undefined ? "vlan-heard" : "frame-size",
+    severity: isProof && isOfTarget ? "block" : "warn",
+    subject: `${vm.name}/${nic.mac}`,
+    message: heldText(bytes === undefined ? `${label} does not reach ${target}: ${message}` : message, testedAt),
+    fix: `${fix}; then test again: trunkline network check`,
+  };
+}
+
+/** True if the newest evidence shows that frames pass between source and target in all networks of the NIC. */
+export const areHostsJoined = (facts: MoveFacts, nic: VmNic, networks: ObservedNetworks): boolean =>
+  networksOnTarget(facts, nic).every(
+    ({ id }) => networks.reach(id, hostName(facts.target), { from: hostName(facts.source) })?.state === "ok",
+  );
+
 /** True if neither packets nor switch ports show whether all networks of the VM reach the target. */
-export const isNetworkUnproven = (facts: MoveFacts, tests: RegularTests): boolean =>
+export const isNetworkUnproven = (facts: MoveFacts, { networks }: RegularTests): boolean =>
   facts.vm.nics.some((nic) => {
     const isHeard = facts.vlanProofs.find(({ mac }) => mac === nic.mac)?.isHeard;
-    if ((isHeard?.known === true && isHeard.value) || bridgeOfNic(nic, facts.sourceNetworking)?.uplinks?.length === 0)
-      return false;
-    return !testsOf(facts, nic, tests).every(({ areJoined }) => areJoined) && !areSwitchesRead(facts, nic);
+    if ((isHeard?.known === true && isHeard.value) || endsAtHost(nic, facts.sourceNetworking) === true) return false;
+    return !areHostsJoined(facts, nic, networks) && !areSwitchesRead(facts, nic);
   });
 
 function areSwitchesRead(facts: MoveFacts, nic: VmNic): boolean {

@@ -5,20 +5,12 @@
 import { indexFabric } from "@trunkline/fabric";
 import type { CheckOutcome, CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
-import { heldText } from "../held-blocks.ts";
 import type { VlanProof } from "./nic-facts.ts";
 
 export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult {
   const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` } as const;
-  const { isHeard, heldSince } = proof;
-  if (isHeard.known) {
-    const verdict = isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof);
-    return {
-      ...about,
-      ...verdict,
-      message: heldSince === undefined ? verdict.message : heldText(verdict.message, heldSince),
-    };
-  }
+  const { isHeard } = proof;
+  if (isHeard.known) return { ...about, ...(isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof)) };
   const message = `it could not be tested whether ${networkText(proof)} reaches ${facts.target}: ${isHeard.why}`;
   return { ...about, severity: "unknown", message };
 }
@@ -137,7 +129,7 @@ function unprovenTagsText({ vm, guestTraffic }: MoveFacts, { mac }: VlanProof): 
 }
 
 /** QEMU's announcements have no tag, so a trunk without a native VLAN drops them although the guest works. */
-function needsNoNativeVlan({ guestTraffic }: MoveFacts, { mac, strayVlan, hearsOthers }: VlanProof): boolean {
+export function needsNoNativeVlan({ guestTraffic }: MoveFacts, { mac, strayVlan, hearsOthers }: VlanProof): boolean {
   const guest = guestTraffic?.find((one) => one.mac === mac);
   if (guest?.usesOnlyTags !== true || !guest.vlans.known) return false;
   const isOwnTag = strayVlan === undefined || guest.vlans.value.some(({ vlan }) => vlan === strayVlan);

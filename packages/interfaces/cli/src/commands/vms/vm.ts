@@ -7,7 +7,17 @@ import {
   vmsNamed,
   withoutMigrationCopies,
 } from "@trunkline/model";
-import type { Slowdown, Snapshot, VmDetails, VmId, VmObservation, VmPlacement, VmTraffic } from "@trunkline/model";
+import type {
+  FirstPlace,
+  HostName,
+  Slowdown,
+  Snapshot,
+  VmDetails,
+  VmId,
+  VmObservation,
+  VmPlacement,
+  VmTraffic,
+} from "@trunkline/model";
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
 import { withClient } from "../../access/open-client.ts";
@@ -82,10 +92,31 @@ async function placementSnapshot(options: TargetOptions): Promise<Snapshot> {
 
 async function place(wanted: string | undefined, options: PlaceOptions): Promise<void> {
   const snapshot = await placementSnapshot(options);
-  const answer = firstPlaceOf(wanted === undefined ? sizeOf(options) : stoppedVm(snapshot, wanted), snapshot);
+  const vm = wanted === undefined ? undefined : stoppedVm(snapshot, wanted);
+  const ranked = firstPlaceOf(vm ?? sizeOf(options), snapshot);
+  const isManaged = snapshot.hosts.some(({ name, manager }) => name === vm?.host && manager !== undefined);
+  const answer =
+    vm === undefined || options.from !== undefined || isManaged ? ranked : await withChecks(ranked, vm.id, options);
   if (options.json === true) printJson(answer);
   else printText(firstPlaceText(answer, snapshot.hosts));
   if (answer.best === null) process.exitCode = 1;
+}
+
+/** Closes the hosts on which a dry run of the VM's start fails. */
+async function withChecks({ hosts, closed }: FirstPlace, id: VmId, options: GlobalOptions): Promise<FirstPlace> {
+  const refused = new Map<HostName, string>();
+  await withClient(options, { acts: false }, async ({ client }) => {
+    for (const { host } of hosts)
+      try {
+        await client.call("vms.start-plan", { params: { id }, query: { host } }, { signal: requestTimeout("long") });
+      } catch (error) {
+        if (!(error instanceof TrunklineError) || error.code !== "vm.no-place") throw error;
+        refused.set(host, error.message.split(`\n  ${host}: `)[1]?.split("\n")[0] ?? error.message);
+      }
+  });
+  const open = hosts.filter(({ host }) => !refused.has(host));
+  const others = [...refused].map(([host, why]) => ({ host, why }));
+  return { best: open[0]?.host ?? null, hosts: open, closed: [...others, ...closed] };
 }
 
 function sizeOf({ memory, vcpus }: PlaceOptions): { readonly memoryMiB: number; readonly vcpus: number } {

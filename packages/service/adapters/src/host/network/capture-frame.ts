@@ -9,7 +9,6 @@ import type { CapturedFrame, CaptureRequest, CountRequest, FrameCount, FrameFilt
 import { errorOutputOf, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
-import { labelPrefix } from "./send-frames.ts";
 
 const limits = {
   vlanUplinks: 8,
@@ -90,14 +89,13 @@ async function captureOn(
 
 export async function countFrames(
   shell: HostShell,
-  { device, direction, seconds, labels = [], maxFrames }: CountRequest,
+  { device, direction, seconds }: CountRequest,
   signal: AbortSignal,
 ): Promise<Known<readonly FrameCount[]>> {
-  const limit = maxFrames === undefined ? [] : ["-c", String(maxFrames)];
-  const listen = ["tcpdump", "--immediate-mode", "-pneqt", "-s", "96", ...limit, "-Q", direction, "-i", device];
+  const listen = ["tcpdump", "--immediate-mode", "-pneqt", "-s", "96", "-Q", direction, "-i", device];
   const longestS = seconds + captureStartS;
   const counting = `summary=$1; shift; { ${timedCapture}; } | awk "$summary"`;
-  const words = [summary, String(seconds), String(longestS), ...listen, ...withAnyLabel(labels)];
+  const words = [summary, String(seconds), String(longestS), ...listen];
   return await unknownOnError(async () => {
     const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal, listens: true };
     const { status, stdout, stderr } = await runNetworkTool(
@@ -107,12 +105,11 @@ export async function countFrames(
     );
     if (status !== 0 || !stderr.includes("listening on")) return unknown(whyNot(status, stderr));
     return known(
-      [...stdout.matchAll(/^([\da-f:]{17}) (\d+) (\w+) (\d+) (\d+)(?: ([\da-f:]{11}))?$/gm)].map(
-        ([, mac = "", tag, family, frames, bytes, label]): FrameCount => ({
+      [...stdout.matchAll(/^([\da-f:]{17}) (\d+) (\w+) (\d+) (\d+)$/gm)].map(
+        ([, mac = "", tag, family, frames, bytes]): FrameCount => ({
           mac,
           tag: Number(tag),
           family: family === "ipv4" || family === "ipv6" ? family : undefined,
-          label: label?.replaceAll(":", ""),
           frames: Number(frames),
           bytes: Number(bytes),
         }),
@@ -129,9 +126,8 @@ const summary = [
   "match($0, /, length [0-9]+: /) { bytes = substr($0, RSTART + 9, RLENGTH - 11) - 14; tag = 0;",
   'split(substr($0, RSTART + RLENGTH), rest, /[ ,]/); if (rest[1] == "vlan") { tag = rest[2]; bytes -= 4 }',
   'family = /IPv4|(,|type) ARP/ ? "ipv4" : /IPv6.* ([23]...|f[cd]..):[^ ]* >/ ? "ipv6" : "other";',
-  `label = match($0, /who-is ${labelPrefix}/) ? " " substr($0, RSTART + RLENGTH, 11) : "";`,
-  'key = $1 " " tag " " family SUBSEP label; frames[key]++; if (bytes > largest[key]) largest[key] = bytes }',
-  "END { for (key in frames) { split(key, part, SUBSEP); print part[1], frames[key], (largest[key] + 0) part[2] } }",
+  'key = $1 " " tag " " family; frames[key]++; if (bytes > largest[key]) largest[key] = bytes }',
+  "END { for (key in frames) print key, frames[key], largest[key] + 0 }",
 ].join(" ");
 
 /**
@@ -157,13 +153,8 @@ export function whyNot(status: number, stderr: string): string {
 /** Returns words of pcap-filter(7). */
 function expressionOf({ senders, tags = [] }: FrameFilter): readonly string[] {
   if (senders.kind === "listed") return fromMembers(senders.macs, tags);
-  if (senders.kind === "labelled") return withAnyLabel([senders.label]);
   return inVlans(tags, senders.kind === "others" ? fromOthers(senders.mac) : fromMac(senders.mac));
 }
-
-/** The label begins at byte 34. Linux removes the outer tag before the filter sees a frame, and an inner tag adds four bytes. */
-const withAnyLabel = (labels: readonly string[]): readonly string[] =>
-  labels.flatMap((label) => ["or", `ether[34:4] = 0x${label}`, "or", `ether[38:4] = 0x${label}`]).slice(1);
 
 /** The source address precedes all tags, so the expression also matches tagged frames. */
 const fromMac = (mac: string): readonly string[] => ["ether", "src", mac];

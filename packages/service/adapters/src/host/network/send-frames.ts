@@ -12,18 +12,9 @@ export async function sendReverseArp(
   frames: readonly TestFrame[],
   signal: AbortSignal,
 ): Promise<Known<true>> {
-  return await run(shell, sendCommand(frames), signal);
+  const words = frames.flatMap((frame) => [frame.device, frameOf(frame)]);
+  return await run(shell, ["sh", "-c", script, "trunkline-send", perl, python, ...words], signal);
 }
-
-export const sendCommand = (frames: readonly TestFrame[]): readonly string[] => [
-  "sh",
-  "-c",
-  script,
-  "trunkline-send",
-  perl,
-  python,
-  ...frames.flatMap((frame) => [frame.device, frameOf(frame)]),
-];
 
 export async function teachBridge(
   shell: HostShell,

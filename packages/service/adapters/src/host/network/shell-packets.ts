@@ -4,7 +4,7 @@ import { inSystemPath } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
 import { captureFrame, countFrames } from "./capture-frame.ts";
-import { exchangeFrames } from "./exchange-frames.ts";
+import { captureTestFrames } from "./capture-test-frames.ts";
 import { shellPing } from "./ping.ts";
 import { sendReverseArp, teachBridge } from "./send-frames.ts";
 import { isPortOpen } from "./tcp-port.ts";
@@ -17,7 +17,7 @@ export const shellPackets = (shell: HostShell): HostPackets => ({
   captureFrame: async (request, signal) => await captureFrame(shell, request, signal),
   countFrames: async (request, signal) => await countFrames(shell, request, signal),
   sampleTraffic: async (...words) => await sampleTraffic(shell, ...words),
-  exchangeFrames: async (...words) => await exchangeFrames(shell, ...words),
+  captureTestFrames: async (...words) => await captureTestFrames(shell, ...words),
   teachBridge: async (...words) => await teachBridge(shell, ...words),
   sendReverseArp: async (frames, signal) => await sendReverseArp(shell, frames, signal),
   // `arping -D` of iputils sends ARP probes.

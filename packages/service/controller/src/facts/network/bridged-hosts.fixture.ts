@@ -21,7 +21,7 @@ import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { inspectNics } from "./inspect-nics.ts";
 import type { NicQuestion } from "./inspect-nics.ts";
-import { VlanProofCache } from "./vlan-proof-cache.ts";
+import { PacketTests } from "./packet-tests.ts";
 
 const never = new AbortController().signal;
 const hosts = ["h1", "h2", "h3"].map(hostName);
@@ -34,7 +34,7 @@ export const on = (machine: string, script: string): string =>
 
 export class BridgedHosts {
   readonly world: InformedWorld;
-  readonly cache: VlanProofCache;
+  readonly cache: PacketTests;
   /** Hosts whose commands fail. */
   readonly withoutShell = new Set<string>();
 
@@ -83,7 +83,7 @@ export class BridgedHosts {
       }),
       knowledge: new Knowledge(new VirtualClock()),
     } as unknown as InformedWorld;
-    this.cache = new VlanProofCache(this.world);
+    this.cache = new PacketTests(this.world, this.world.knowledge.networks);
   }
 
   async send(machine: string, frame: Partial<TestFrame>): Promise<void> {

@@ -47,8 +47,8 @@ describe.runIf(process.getuid?.() === 0)("the switch sees no invented address", 
       ),
     );
     const networks = usedNetworks([{ vm: vm({ nics: [nic({ vlans: [] })] }), host: hostName("h1") }], hosts);
-    const cells = await testNetworks(world, networks, hosts, never);
-    expect(cells.find(({ host }) => host === "h2")?.outcome.state).toBe(state);
+    const cells = await testNetworks(world, { networks, hosts }, never);
+    expect(cells.find(({ host, by }) => host === "h2" && by === "cluster")?.state).toBe(state);
     expect(inventedAddresses()).toEqual([]);
   });
 });

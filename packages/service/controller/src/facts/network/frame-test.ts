@@ -4,23 +4,14 @@
  */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { noShell } from "@trunkline/ports";
-import type { FrameCount, FrameExchange } from "@trunkline/ports";
-import { tryRead } from "../../concurrency/try-read.ts";
+import type { LabelledFrames } from "@trunkline/ports";
+import { passFrames } from "./exchange-frames.ts";
+import type { LabelledFrame, Passage } from "./exchange-frames.ts";
 import { cableSenders, labelOf } from "./frame-senders.ts";
 import type { Sender } from "./frame-senders.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { portsOf, uplinksFor } from "./vlan-proof-place.ts";
 import type { NicEnd } from "./vlan-proof-place.ts";
-import { sendRepeatedly } from "./vlan-proof-return.ts";
-
-const limits = {
-  /** Longest listening time of the first capture, and of the second one, which confirms a loss. */
-  firstListenS: 4,
-  secondListenS: 12,
-  /** Number of times that the other frames must arrive before a frame counts as lost. */
-  confirmations: 3,
-} as const;
 
 export interface FrameKind {
   /** The guest's tag; 0: none. */
@@ -31,10 +22,6 @@ export interface FrameKind {
 
 type Ends = readonly [from: NicEnd, to: NicEnd];
 type Results = readonly Known<boolean>[];
-
-interface Arrival extends FrameCount {
-  readonly device: string;
-}
 
 const control: FrameKind = { tag: 0 };
 
@@ -62,49 +49,16 @@ export async function testFrames(
   signal: AbortSignal,
 ): Promise<Results> {
   const [from, to] = ends;
-  const [sender, receiver] = [world.packets(from.host), world.packets(to.host)];
-  if (sender === undefined || receiver === undefined) return kinds.map(() => unknown(noShell));
   const frames = [control, ...kinds].flatMap((kind) => framesOf(from, kinds, kind));
   const devices = portsOf([control, ...kinds].flatMap(({ tag }) => uplinksFor(to, tag)));
   if (frames.length === 0 || devices.length === 0) {
     const [withheld] = sendersOf(from, 0).flatMap(({ mac }) => (mac.known ? [] : [mac]));
     return kinds.map(() => withheld ?? unknown("no uplink forwards the frames"));
   }
-  const labels = [...new Set(frames.map(({ label }) => label))];
-  const done = new AbortController();
-  const until = AbortSignal.any([signal, done.signal]);
-  let problem: Known<never> | undefined;
-  const send = async (): Promise<void> => {
-    const sent = await sender.sendReverseArp(frames, until);
-    if (sent.known) return;
-    problem = unknown(`${from.host} could not send a test frame: ${sent.why}`);
-    done.abort();
-  };
-  // Only one uplink leads to the other host, so the first capture with frames is enough.
-  const listen = async (seconds: number, rounds: number): Promise<readonly Arrival[]> => {
-    const captures = devices.map(async (device) => {
-      const request = { device, direction: "in", seconds, labels, maxFrames: rounds * frames.length } as const;
-      const counts = await receiver.countFrames(request, until);
-      if (counts.known && counts.value.length > 0) return counts.value.map((count) => ({ ...count, device }));
-      if (!counts.known) problem ??= counts;
-      throw new Error("no frame was captured");
-    });
-    return await Promise.any(captures).catch(() => []);
-  };
-  const sending = tryRead(sendRepeatedly(world, send, until));
-  try {
-    const first = await listen(limits.firstListenS, 1);
-    const isOpen = problem === undefined && !kinds.every((kind) => hasArrived(resultOf(ends, kinds, kind, first)));
-    const seconds = first.length === 0 ? limits.firstListenS : limits.secondListenS;
-    const arrivals = isOpen ? [...first, ...(await listen(seconds, limits.confirmations))] : first;
-    return kinds.map((kind) => {
-      const result = resultOf(ends, kinds, kind, arrivals);
-      return hasArrived(result) ? result : (problem ?? result);
-    });
-  } finally {
-    done.abort();
-    await sending;
-  }
+  const isComplete = (arrivals: readonly LabelledFrames[]): boolean =>
+    kinds.every((kind) => hasArrived(resultOf(ends, kinds, kind, { arrivals })));
+  const passage = await passFrames(world, { from: from.host, frames, to: to.host, devices, isComplete }, signal);
+  return kinds.map((kind) => resultOf(ends, kinds, kind, passage));
 }
 
 const sendersOf = (from: NicEnd, tag: number): readonly Sender[] =>
@@ -114,7 +68,7 @@ const sendersOf = (from: NicEnd, tag: number): readonly Sender[] =>
     .filter(({ isStandby }) => !isStandby);
 
 /** Each active cable has one label for all frames of a test. Tests of other networks or kinds have other labels. */
-const framesOf = (from: NicEnd, kinds: readonly FrameKind[], { tag, bytes }: FrameKind): FrameExchange["frames"] =>
+const framesOf = (from: NicEnd, kinds: readonly FrameKind[], { tag, bytes }: FrameKind): readonly LabelledFrame[] =>
   sendersOf(from, tag).flatMap(({ device, tags, mac }) => {
     const label = labelOf(JSON.stringify([from.host, from.place, device, kinds]));
     return mac.known ? [{ device, tags, bytes, mac: mac.value, label }] : [];
@@ -124,10 +78,10 @@ function resultOf(
   [from, to]: Ends,
   kinds: readonly FrameKind[],
   kind: FrameKind,
-  arrivals: readonly Arrival[],
+  { arrivals, doubt }: Passage,
 ): Known<boolean> {
   const uplinks = uplinksFor(to, kind.tag);
-  const isInVlan = ({ device, tag }: Arrival): boolean =>
+  const isInVlan = ({ device, tags: [tag = 0] }: LabelledFrames): boolean =>
     uplinks.some(({ port, accepts }) => port === device && accepts.includes(tag));
   const cables = framesOf(from, kinds, kind)
     // Only small frames of the same VLAN show that the size is the cause.
@@ -135,6 +89,5 @@ function resultOf(
     .filter((ofCable) => ofCable.length > 0);
   const lacking = cables.filter((ofCable) => !ofCable.some((one) => isInVlan(one) && one.bytes >= (kind.bytes ?? 0)));
   if (cables.length > 0 && lacking.length === 0) return known(true);
-  const isConfirmed = lacking.flat().some(({ frames }) => frames >= limits.confirmations);
-  return isConfirmed ? known(false) : unknown(`too few test frames of ${from.host} arrive at ${to.host}`);
+  return doubt ?? (lacking.length > 0 ? known(false) : unknown(`no test frame of ${from.host} arrives at ${to.host}`));
 }

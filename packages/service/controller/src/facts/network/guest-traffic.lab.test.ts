@@ -2,16 +2,14 @@
 import { checkMove, checkStart } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
-import type { JournalMove } from "@trunkline/ports";
 import { describe, expect, test, vi } from "vitest";
 import { deferred } from "@trunkline/ports";
-import { withKnowledge } from "../../knowledge/knowledge.ts";
 import { holdBlocks, liftBlocks } from "../../moves/hold-blocks.ts";
 import { followAddresses } from "../../moves/verify/guest-addresses.ts";
 import { lostFrames } from "../../moves/verify/lost-frames.ts";
 import { BridgedHosts, guestMac, objectionsTo, on } from "./bridged-hosts.fixture.ts";
 import { withoutSourceTraffic } from "./inspect-nics.ts";
-import { VlanProofCache } from "./vlan-proof-cache.ts";
+import { PacketTests } from "./packet-tests.ts";
 
 const never = new AbortController().signal;
 const request = { vmName: "web1", source: hostName("h1"), target: hostName("h2") } as MoveRequest;
@@ -28,7 +26,7 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     hosts.keepSending("guest", { tags: [40] });
     dropVlan(way);
     expect(objectionsTo(await hosts.facts({}, { isPlanned: true }))).toEqual(expected);
-    expect(objectionsTo(await hosts.facts({}, { vlanProofs: new VlanProofCache(hosts.world) }))).toEqual(expected);
+    expect(objectionsTo(await hosts.facts({}, { vlanProofs: new PacketTests(hosts.world) }))).toEqual(expected);
   });
 
   test("are tested in a VLAN in which the guest is silent", async () => {
@@ -147,30 +145,23 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
 
   test("stay blocked without the target's shell, until a reading or a person lifts the block", async () => {
     const hosts = new BridgedHosts();
-    const stored: JournalMove[] = [];
-    const memory = { world: hosts.world, journal: { pageMoves: async () => stored } };
     const blocks = async (hasShell: boolean, accepted?: readonly string[]): Promise<readonly CheckResult[]> => {
       hosts.withoutShell[hasShell ? "delete" : "add"]("h2");
       const facts = await hosts.facts();
-      const all = checkMove(facts, await holdBlocks(memory, "migration", facts, checkMove(facts)));
-      liftBlocks(memory.world, { vm: facts.vm.id, target: hostName("h2"), accept: accepted });
+      const all = checkMove(facts, holdBlocks(hosts.world, "migration", facts, checkMove(facts)));
+      liftBlocks(hosts.world, facts, accepted);
       return all.filter(({ severity }) => severity === "block");
     };
     const blocked = [{ rule: "same-network" }];
     on("h2", "ip link set eth0 nomaster");
     const checks = await blocks(true);
-    // A new process has the stored readings.
-    memory.world.knowledge.blocks.clear();
     expect([checks, await blocks(false), await blocks(false, ["same-network"])]).toMatchObject([
       blocked,
       blocked,
       blocked,
     ]);
     expect(await blocks(false)).toEqual([]);
-    // Without stored readings, the journal has the refusal.
-    memory.world = withKnowledge(hosts.world);
-    stored.push({ changedAt: "2026-12-21T12:00:00Z", report: { target: "h2", checks } } as JournalMove);
-    expect(await blocks(false)).toMatchObject(blocked);
+    expect([await blocks(true), await blocks(false)]).toMatchObject([blocked, blocked]);
     on("h2", "ip link set eth0 master br0");
     expect([await blocks(true), await blocks(false)]).toEqual([[], []]);
   });

@@ -11,10 +11,12 @@ import { noShell } from "@trunkline/ports";
 import type { CountRequest, FrameCount, GuestAddress, RegisteredVlans } from "@trunkline/ports";
 import { SharedWork } from "../../concurrency/shared-work.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
+import type { NetworkRecord } from "../../knowledge/network-record.ts";
 import { RecentMap } from "../../knowledge/recent-map.ts";
 import type { NetworkingReading } from "../../network/host-bridges.ts";
 import { hasArrived, isLost, testBothWays, testFrames } from "./frame-test.ts";
 import type { FrameKind } from "./frame-test.ts";
+import { freshMs, observationsOfFrames, recentFrames, setupOf } from "./recorded-frames.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { admitsTag, endOf, isConnected, linkOf, uplinksFor } from "./vlan-proof-place.ts";
 import type { NicEnd } from "./vlan-proof-place.ts";
@@ -25,9 +27,6 @@ const limits = {
   listenS: 2,
   /** Time for which a VLAN counts as used after the guest was seen in it. */
   usedMs: 60 * 60_000,
-  /** Time for which plans use a capture or a passed test, and any other test. */
-  passedFreshMs: 10 * 60_000,
-  failedFreshMs: 60_000,
   /** Further hosts that listen if the target does not receive a frame, and the time that each has to list its devices. */
   witnesses: 2,
   witnessMs: 5_000,
@@ -60,14 +59,15 @@ interface Shared<Result> {
 
 export class GuestTrafficTests {
   readonly #world: ProofWorld;
+  readonly #record: NetworkRecord;
   readonly #used = new RecentMap<readonly (GuestAddress & { readonly atMs: number })[]>();
   readonly #captures = new RecentMap<Shared<Counts>>();
   readonly #registered = new RecentMap<Shared<Known<readonly RegisteredVlans[]>>>();
-  readonly #tests = new RecentMap<Shared<readonly FrameTest[]>>();
   readonly #equalTests = new SharedWork<readonly FrameTest[]>();
 
-  constructor(world: ProofWorld) {
+  constructor(world: ProofWorld, record: NetworkRecord) {
     this.#world = world;
+    this.#record = record;
   }
 
   async start(question: TrafficQuestion, signal: AbortSignal): Promise<StartedTraffic> {
@@ -198,18 +198,27 @@ export class GuestTrafficTests {
     kinds: readonly FrameKind[],
     signal: AbortSignal,
   ): Promise<readonly FrameTest[]> {
-    const key = JSON.stringify([kinds, ...ends.map(({ host, place }) => [host, place])]);
-    const recent = question.isPlanned === true ? this.#recent(this.#tests, key) : undefined;
-    // This rare fault is not worth a test between all pairs of hosts.
-    if (question.isPlanned === true && recent === undefined && areOrdinary(kinds))
-      return kinds.map(() => ({ arrives: unknown("it is tested when the migration starts") }));
-    const havePassed = (tests: readonly FrameTest[]): boolean => tests.every(({ arrives }) => hasArrived(arrives));
-    if (recent !== undefined) return await recent;
-    const work = async (wanted: AbortSignal) => await testKinds(this.#world, question, ends, kinds, wanted);
-    const tests = tryRead(this.#equalTests.ask(key, work, signal)).then((read) =>
-      read.known ? read.value : kinds.map(() => ({ arrives: read })),
-    );
-    return await this.#share(this.#tests, key, tests, havePassed, signal);
+    const recent = (): readonly FrameTest[] | undefined => {
+      if (question.isPlanned !== true) return undefined;
+      const found = kinds.flatMap((kind) => recentFrames(this.#world, this.#record, { ends, kind }) ?? []);
+      if (found.length === kinds.length) return found;
+      // This rare fault is not worth a test between all pairs of hosts.
+      const later = { arrives: unknown("it is tested when the migration starts") };
+      return areOrdinary(kinds) ? kinds.map(() => later) : undefined;
+    };
+    const work = async (wanted: AbortSignal): Promise<readonly FrameTest[]> => {
+      const startedAt = this.#world.clock.timestamp();
+      const tests = await testKinds(this.#world, question, ends, kinds, wanted);
+      wanted.throwIfAborted();
+      const about = { ends, startedAt, isOneWay: areOrdinary(kinds) };
+      const tested = kinds.flatMap((kind, at) => tests.slice(at, at + 1).map((frames) => ({ ...about, kind, frames })));
+      this.#record.add(tested.flatMap((one) => observationsOfFrames(this.#world, one)));
+      return tests;
+    };
+    const key = JSON.stringify([kinds, question.isPlanned, ...ends.map(setupOf)]);
+    const shared = async (wanted: AbortSignal): Promise<readonly FrameTest[]> => recent() ?? (await work(wanted));
+    const read = await tryRead(this.#equalTests.ask(key, shared, signal));
+    return read.known ? read.value : kinds.map(() => ({ arrives: read }));
   }
 
   #recent<Result>(cache: RecentMap<Shared<Result>>, key: string): Promise<Result> | undefined {
@@ -225,11 +234,11 @@ export class GuestTrafficTests {
     signal: AbortSignal,
   ): Promise<Result> {
     const { clock } = this.#world;
-    const entry = { result: work, untilMs: clock.nowMs() + limits.failedFreshMs };
+    const entry = { result: work, untilMs: clock.nowMs() + freshMs.failed };
     cache.set(key, entry);
     const result = await work;
     if (signal.aborted) cache.delete(key);
-    else if (hasPassed(result)) entry.untilMs = clock.nowMs() + limits.passedFreshMs;
+    else if (hasPassed(result)) entry.untilMs = clock.nowMs() + freshMs.passed;
     return result;
   }
 }

@@ -5,7 +5,7 @@ import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../../network/host-bridges.ts";
 import { readBridgePaths, readSourceFilters } from "./bridge-paths.ts";
-import type { VlanProofCache } from "./vlan-proof-cache.ts";
+import type { PacketTests } from "./packet-tests.ts";
 
 export type NicFacts = Pick<
   MoveFacts,
@@ -30,7 +30,7 @@ export interface NicQuestion {
   readonly target: HostName;
   readonly reading: StartedReading;
   readonly renames?: Renames | Promise<Renames | undefined> | undefined;
-  readonly vlanProofs?: VlanProofCache;
+  readonly vlanProofs?: PacketTests;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
   /** The answer may have `lateTraffic`. */
@@ -52,16 +52,16 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
   const targetNetworking = renames === undefined ? ofTarget : { ...ofTarget, renames };
   const both = { sourceNetworking, targetNetworking };
   const asked = { ...question, ...both, vm: await question.vm };
-  const { vlanProofs: proofCache, isPlanned } = question;
-  if (proofCache === undefined) return { ...both, vlanProofs: [] };
+  const { vlanProofs: packetTests, isPlanned } = question;
+  if (packetTests === undefined) return { ...both, vlanProofs: [] };
   if (sourceIsSilent !== undefined)
     return {
       ...both,
-      vlanProofs: proofCache.provenAt(asked),
-      networkMatches: await proofCache.matches.find(asked, proofCache.provenAt(asked), signal),
+      vlanProofs: packetTests.provenAt(asked),
+      networkMatches: await packetTests.matches.find(asked, packetTests.provenAt(asked), signal),
       bridgePaths: await readBridgePaths(world, asked, signal),
     };
-  const proofs = isPlanned === true ? proofCache.recall(asked, signal) : proofCache.prove(asked, signal);
+  const proofs = isPlanned === true ? packetTests.recall(asked, signal) : packetTests.prove(asked, signal);
   if (question.isOneWay === true) return { ...both, vlanProofs: await proofs };
   // A reading of its own, so that a witness that answers too late does not count as unread in the rest of a plan.
   const ofWitness = async (host: HostName, inTime: AbortSignal): Promise<NetworkingReading> =>
@@ -69,11 +69,11 @@ export async function inspectNics(world: InformedWorld, question: NicQuestion, s
   const paths = readBridgePaths(world, asked, signal);
   const [vlanProofs, traffic, bridgePaths, sourceFilters] = await Promise.all([
     proofs,
-    proofCache.guestTraffic.start({ ...asked, networkingOf: ofWitness }, signal),
+    packetTests.guestTraffic.start({ ...asked, networkingOf: ofWitness }, signal),
     paths,
     readSourceFilters(world, source, asked.vm, signal),
   ]);
-  const networkMatches = await proofCache.matches.find(asked, vlanProofs, signal);
+  const networkMatches = await packetTests.matches.find(asked, vlanProofs, signal);
   const found = { ...both, vlanProofs, bridgePaths, sourceFilters, networkMatches };
   if (question.mayListenLate !== true || !traffic.isListening) return { ...found, guestTraffic: await traffic.result };
   const open = unknown(`${source} still listens to the guest`);

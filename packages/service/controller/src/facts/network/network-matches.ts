@@ -14,8 +14,11 @@ import {
 import type { Known, NetworkMatch, VlanProof } from "@trunkline/migration";
 import { networkNameOf, renamedNic } from "@trunkline/model";
 import type { VmNic } from "@trunkline/model";
-import { RecentMap } from "../../knowledge/recent-map.ts";
+import { SharedWork } from "../../concurrency/shared-work.ts";
+import type { NetworkRecord } from "../../knowledge/network-record.ts";
 import { hasArrived, testBothWays } from "./frame-test.ts";
+import type { FrameKind } from "./frame-test.ts";
+import { freshMs, observationsOfFrames, recentFrames } from "./recorded-frames.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { endOf } from "./vlan-proof-place.ts";
 import type { NicEnd } from "./vlan-proof-place.ts";
@@ -24,8 +27,6 @@ import type { ProofQuestion } from "./vlan-proof.ts";
 const limits = {
   /** Networks of the target that are tried for one NIC. Each wrong one takes seconds. */
   candidates: 4,
-  /** Time for which plans use a result. */
-  freshMs: 10 * 60_000,
 } as const;
 
 interface MatchQuestion extends ProofQuestion {
@@ -35,10 +36,12 @@ interface MatchQuestion extends ProofQuestion {
 
 export class NetworkMatches {
   readonly #world: ProofWorld;
-  readonly #tests = new RecentMap<{ readonly atMs: number; readonly passed: Promise<number> }>();
+  readonly #record: NetworkRecord;
+  readonly #equalTests = new SharedWork<number>();
 
-  constructor(world: ProofWorld) {
+  constructor(world: ProofWorld, record: NetworkRecord) {
     this.#world = world;
+    this.#record = record;
   }
 
   /** @param proofs the tests with the VM's own packets. */
@@ -111,29 +114,36 @@ export class NetworkMatches {
     ends: readonly NicEnd[],
     signal: AbortSignal,
   ): Promise<number> {
-    const key = [from, ...ends].map(textOf).join();
-    const atMs = this.#world.clock.nowMs();
-    const recent = isPlanned === true ? this.#tests.get(key) : undefined;
-    if (recent !== undefined && atMs - recent.atMs < limits.freshMs) return await recent.passed;
+    const work = async (wanted: AbortSignal): Promise<number> =>
+      (isPlanned === true ? this.#recentlyReached(from, ends) : undefined) ?? (await this.#test(from, ends, wanted));
+    return await this.#equalTests.ask(`${isPlanned} ${[from, ...ends].map(textOf).join()}`, work, signal);
+  }
+
+  /** Plans use a failed search as long as a successful one, because it takes many seconds. */
+  #recentlyReached(from: NicEnd, ends: readonly NicEnd[]): number | undefined {
+    const found = ends.map((to) => recentFrames(this.#world, this.#record, { ends: [from, to], kind }, freshMs.passed));
+    const at = found.findIndex((frames) => hasArrived(frames?.arrives));
+    return at < 0 && found.includes(undefined) ? undefined : at;
+  }
+
+  async #test(from: NicEnd, ends: readonly NicEnd[], signal: AbortSignal): Promise<number> {
     const done = new AbortController();
+    const until = AbortSignal.any([signal, done.signal]);
+    const startedAt = this.#world.clock.timestamp();
     const tests = ends.map(async (to, at) => {
-      const [result] = await testBothWays(
-        this.#world,
-        [from, to],
-        [{ tag: 0 }],
-        AbortSignal.any([signal, done.signal]),
-      );
-      if (hasArrived(result)) return at;
+      const [arrives] = await testBothWays(this.#world, [from, to], [kind], until);
+      if (arrives !== undefined && !until.aborted)
+        this.#record.add(observationsOfFrames(this.#world, { ends: [from, to], kind, frames: { arrives }, startedAt }));
+      if (hasArrived(arrives)) return at;
       throw new Error("no frame has passed");
     });
-    const passed = Promise.any(tests).catch(() => -1);
-    this.#tests.set(key, { atMs, passed });
-    await passed;
+    const passed = await Promise.any(tests).catch(() => -1);
     done.abort();
     await Promise.allSettled(tests);
-    if (signal.aborted) this.#tests.delete(key);
-    return await passed;
+    return passed;
   }
 }
+
+const kind: FrameKind = { tag: 0 };
 
 const textOf = ({ host, place }: NicEnd): string => JSON.stringify([host, place]);

@@ -277,9 +277,12 @@ export class VlanNetwork {
     if (command.includes("fdb")) return printed(this.#table(host));
     if (command.includes("trunkline-send"))
       return isRoot ? this.#send(command) : printed("", "socket: Operation not permitted", 1);
-    if (!command.includes("tcpdump") || !hasTcpdump) return printed("", "No such file or directory", 127);
+    if (!command.some((word) => word.includes("tcpdump")) || !hasTcpdump)
+      return printed("", "No such file or directory", 127);
     if (!isRoot) return printed("", "tcpdump: eth0: You don't have permission");
-    return await this.#capture(host, command, signal);
+    return command.includes("trunkline-test-frames")
+      ? await this.#captureLabels(host, command, signal)
+      : await this.#capture(host, command, signal);
   }
 
   #table(host: HostName): string {
@@ -309,12 +312,24 @@ export class VlanNetwork {
     return printed("");
   }
 
+  async #captureLabels(host: HostName, command: readonly string[], signal: AbortSignal): Promise<ShellResult> {
+    const [, seconds, , , , maxFrames, filter = ""] = command.slice(command.indexOf("trunkline-test-frames") + 1);
+    const startMs = this.#clock.nowMs();
+    const seen = (): readonly Passage[] =>
+      this.#passages
+        .filter((one) => one.host === host && one.atMs >= startMs && filter.includes(`0x${one.label}`))
+        .slice(0, Number(maxFrames));
+    while (this.#clock.nowMs() - startMs < Number(seconds) * 1000 && seen().length < Number(maxFrames))
+      await this.#clock.sleep(1_000, signal);
+    const lines = seen().map(({ label = "", tag }) => `0 1 46 ${label.replaceAll(/..(?!$)/g, "$&:")} ${tag}\n`);
+    return printed(`${lines.join("")}end\n`, "listening on eth0");
+  }
+
   async #capture(host: HostName, command: readonly string[], signal: AbortSignal): Promise<ShellResult> {
     const after = (word: string): string => command[command.indexOf(word) + 1] ?? "";
     const filter = command.slice(command.indexOf("-i") + 2).join(" ");
     const isPriority = this.wiring.hasPriorityTags === true && host === target && this.wiring.host !== "sub-interface";
-    const matches = ({ mac, label, tag }: Passage): boolean => {
-      if (filter.includes("ether[")) return filter.includes(`0x${label}`);
+    const matches = ({ mac, tag }: Passage): boolean => {
       if (!filter.includes(`ether src ${mac}`) || filter.includes("not ether src")) return false;
       if (filter.includes("not vlan")) return tag === 0 && !isPriority;
       return !filter.includes("vlan") || after("vlan") === String(tag);

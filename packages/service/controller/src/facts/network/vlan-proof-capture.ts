@@ -27,8 +27,8 @@ export interface WantedFrame {
   readonly mac: string;
   /** For `others`: accepts only these senders. */
   readonly members?: readonly string[];
-  /** For `arriving`: a capture accepts only test frames with this label. A MAC table shows any frame of `mac`. */
-  readonly label?: string;
+  /** Looks only into the MAC table, without a capture. */
+  readonly usesTable?: boolean;
   readonly port?: string;
   readonly inAnyVlan?: boolean;
   readonly seconds: number;
@@ -58,7 +58,9 @@ export async function captureAtUplink(
   const { kind, seconds } = wanted;
   const filter = filterOf(place, wanted);
   const direction = kind === "leaving" ? "out" : "in";
-  const captured = await packets.captureFrame({ devices: portsOf(place.uplinks), direction, filter, seconds }, signal);
+  const request = { devices: portsOf(place.uplinks), direction, filter, seconds } as const;
+  const captured =
+    wanted.usesTable === true ? unknown(`${host} cannot run tcpdump`) : await packets.captureFrame(request, signal);
   if (captured.known) {
     if (captured.value === undefined) return known(undefined);
     const { device, tag } = captured.value;
@@ -95,8 +97,7 @@ export async function captureWhileSent(
   return unknown(`the sending host was too slow to send test frames while ${host} listened`);
 }
 
-function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, label, inAnyVlan }: WantedFrame): FrameFilter {
-  if (label !== undefined) return { senders: { kind: "labelled", label } };
+function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, inAnyVlan }: WantedFrame): FrameFilter {
   const tags = [...new Set(uplinks.flatMap(({ accepts }) => accepts))];
   if (members !== undefined) return { senders: { kind: "listed", macs: members }, tags };
   const senders = { kind: kind === "others" ? "others" : "one", mac } as const;

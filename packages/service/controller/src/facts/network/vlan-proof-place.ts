@@ -1,4 +1,4 @@
-import { bridgeOfNic, known, networkOfNic, nicUplinks, unknown, withVlans } from "@trunkline/migration";
+import { bridgeOfNic, endsAtHost, known, networkOfNic, nicUplinks, unknown, withVlans } from "@trunkline/migration";
 import type { HostBridge, HostNetworking, Known, NicUplink } from "@trunkline/migration";
 import type { HostName, VmNic } from "@trunkline/model";
 import type { HostLink } from "@trunkline/ports";
@@ -29,11 +29,11 @@ export interface TriedNic {
 /** @returns undefined if the network ends at the host or the bridge is missing. Other checks report missing bridges. */
 export function placeOf(nic: VmNic, host: HostName, networking: NetworkingReading): Known<UplinkPlace> | undefined {
   const network = networkOfNic(nic, networking);
-  if (network !== undefined && !["bridge", "macvtap"].includes(network.forward ?? "bridge")) return undefined;
+  if (endsAtHost(nic, networking) === true || network?.forward === "hostdev") return undefined;
   if (nic.kind === "direct") return devicePlace(network?.devices?.[0] ?? nic.device, networking);
   if (nic.kind !== "bridge" && nic.kind !== "network") return undefined;
   const bridge = bridgeOfNic(nic, networking);
-  if (bridge === undefined || bridge.uplinks?.length === 0) return undefined;
+  if (bridge === undefined) return undefined;
   const read = nicUplinks(nic, networking);
   const found = read?.known === false ? nicUplinks(nic, { ...networking, bridges: [withAllVlans(bridge)] }) : read;
   if (found?.known !== true) return unknown(`the uplink of ${bridge.name} on ${host} is unknown`);

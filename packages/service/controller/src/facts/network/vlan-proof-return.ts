@@ -5,21 +5,16 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, ReturnFrame } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { noShell } from "@trunkline/ports";
+import type { LabelledFrames } from "@trunkline/ports";
 import type { NetworkingReading } from "../../network/host-bridges.ts";
-import { tryRead } from "../../concurrency/try-read.ts";
+import { passFrames, whileSending } from "./exchange-frames.ts";
+import type { LabelledFrame, Passage } from "./exchange-frames.ts";
+import { portsOf } from "./vlan-proof-place.ts";
 import { cableSenders, labelOf } from "./frame-senders.ts";
 import type { Sender } from "./frame-senders.ts";
 import { captureWhileSent } from "./vlan-proof-capture.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-capture.ts";
 import type { TriedNic, UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
-
-const limits = {
-  /** The pause between test frames doubles from the first to the longest. */
-  firstPauseMs: 25,
-  longestPauseMs: 400,
-  sends: 200,
-} as const;
 
 export interface ReturnQuestion {
   readonly source: HostName;
@@ -41,12 +36,13 @@ export async function testReturn(
   if (isSymmetric && senders.length === 1) return undefined;
   const all = (hasArrived: Known<boolean>): readonly ReturnFrame[] => senders.map((one) => resultOf(one, hasArrived));
   if (here === undefined) return all(unknown(`the uplink of the VM's network on ${source} is unknown`));
-  const frames = await sendBack(world, question, { ...here, hasTable: false }, senders, signal);
+  const frames = await sendBack(world, question, here, senders, signal);
   const results: ReturnFrame[] = [];
   // A MAC table shows no labels, and the members of a bond share an address. So they take turns.
   for (const [at, sender] of senders.entries()) {
     const isOpen = here.hasTable && frames[at]?.hasArrived.known !== true;
-    results.push(...(isOpen ? await sendBack(world, question, here, [sender], signal) : frames.slice(at, at + 1)));
+    const learned = isOpen ? await isLearned(world, question, here, sender, signal) : undefined;
+    results.push(...(learned?.known === true ? [resultOf(sender, learned)] : frames.slice(at, at + 1)));
   }
   // The member that received the VM's frame works. If its frames are lost too, the cause is not the target's ports.
   const isContradiction = isSymmetric && results.every(({ hasArrived }) => hasArrived.known && !hasArrived.value);
@@ -59,55 +55,50 @@ const resultOf = ({ device, isStandby }: Sender, hasArrived: Known<boolean>): Re
   hasArrived,
 });
 
+const framesOf = (target: HostName, { device, tags, mac }: Sender): readonly LabelledFrame[] =>
+  mac.known ? [{ device, tags, mac: mac.value, label: labelOf(`return ${target} ${device} ${tags.join()}`) }] : [];
+
 async function sendBack(
   world: ProofWorld,
   { source, target }: ReturnQuestion,
-  here: UplinkPlace,
+  { uplinks }: UplinkPlace,
   senders: readonly Sender[],
   signal: AbortSignal,
 ): Promise<readonly ReturnFrame[]> {
-  const labelFor = ({ device, tags }: Sender): string => labelOf(`return ${target} ${device} ${tags.join()}`);
-  const frames = senders.flatMap((one) =>
-    one.mac.known ? [{ device: one.device, tags: one.tags, mac: one.mac.value, label: labelFor(one) }] : [],
-  );
-  const sendTimes: number[] = [];
-  const send = async (until: AbortSignal): Promise<Known<true>> => {
-    const startMs = world.clock.nowMs();
-    const sent = (await world.packets(target)?.sendReverseArp(frames, until)) ?? unknown(noShell);
-    if (sent.known) sendTimes.push(startMs);
-    return sent;
-  };
-  const first = frames.length === 0 ? known(true) : await send(signal);
-  const arrivalOf = async (sender: Sender): Promise<Known<boolean>> => {
-    if (!sender.mac.known) return sender.mac;
-    if (!first.known) return unknown(`${target} could not send a test frame: ${first.why}`);
-    const wanted = { kind: "arriving", mac: sender.mac.value, label: labelFor(sender), sendTimes } as const;
-    const frame = await captureWhileSent(world, source, here, wanted, signal);
-    if (!frame.known) return frame;
-    const { uplink, tag } = frame.value ?? {};
-    // A bridge without VLAN filtering also learns the card's address from the target's own traffic in other VLANs.
-    const isAnyVlan = uplink !== undefined && (tag ?? uplink.vlan ?? uplink.outerVlan) === undefined;
-    return isAnyVlan ? unknown(`${source} cannot run tcpdump`) : known(uplink !== undefined);
-  };
-  const done = new AbortController();
-  // A frame that left after this turn would count for the next member, so a table waits for a running command.
-  const repeat = async (until: AbortSignal): Promise<unknown> => await send(here.hasTable ? signal : until);
-  const sending = tryRead(sendRepeatedly(world, repeat, AbortSignal.any([signal, done.signal])));
-  try {
-    return await Promise.all(senders.map(async (sender) => resultOf(sender, await arrivalOf(sender))));
-  } finally {
-    done.abort();
-    await sending;
-  }
+  const frames = senders.flatMap((sender) => framesOf(target, sender));
+  const isAmong = (arrivals: readonly LabelledFrames[], frame: LabelledFrame): boolean =>
+    arrivals.some(
+      ({ device, label, tags: [tag = 0] }) =>
+        label === frame.label && uplinks.some(({ port, accepts }) => port === device && accepts.includes(tag)),
+    );
+  const isComplete = (arrivals: readonly LabelledFrames[]): boolean => frames.every((one) => isAmong(arrivals, one));
+  const path = { from: target, frames, to: source, devices: portsOf(uplinks), isComplete };
+  const { arrivals, doubt }: Passage = frames.length === 0 ? { arrivals: [] } : await passFrames(world, path, signal);
+  return senders.map((sender) => {
+    if (!sender.mac.known) return resultOf(sender, sender.mac);
+    const hasArrived = framesOf(target, sender).some((frame) => isAmong(arrivals, frame));
+    return resultOf(sender, hasArrived ? known(true) : (doubt ?? known(false)));
+  });
 }
 
-export async function sendRepeatedly(
-  { clock }: ProofWorld,
-  send: (until: AbortSignal) => Promise<unknown>,
-  until: AbortSignal,
-): Promise<void> {
-  for (let count = 0; count < limits.sends; count += 1) {
-    await clock.sleep(Math.min(limits.longestPauseMs, limits.firstPauseMs * 2 ** count), until);
-    await send(until);
-  }
+/** For a source that cannot capture: tests whether its bridge learns the sender's address. */
+async function isLearned(
+  world: ProofWorld,
+  { source, target }: ReturnQuestion,
+  here: UplinkPlace,
+  sender: Sender,
+  signal: AbortSignal,
+): Promise<Known<boolean>> {
+  const { mac } = sender;
+  if (!mac.known) return mac;
+  const senders = { frames: new Map([[target, framesOf(target, sender)]]), pace: "quick", isTurn: true } as const;
+  const frame = await whileSending(world, senders, signal, async ({ times, until }) => {
+    const wanted = { kind: "arriving", mac: mac.value, usesTable: true, sendTimes: times.get(target) ?? [] } as const;
+    return await captureWhileSent(world, source, here, wanted, until);
+  });
+  if (!frame.known) return frame;
+  const { uplink, tag } = frame.value ?? {};
+  // A bridge without VLAN filtering also learns the card's address from the target's own traffic in other VLANs.
+  const isAnyVlan = uplink !== undefined && (tag ?? uplink.vlan ?? uplink.outerVlan) === undefined;
+  return isAnyVlan ? unknown(`${source} cannot run tcpdump`) : known(uplink !== undefined);
 }

@@ -1,16 +1,19 @@
 import { VirtualClock } from "@trunkline/simulator";
 import { describe, expect, it } from "vitest";
-import { checkStart, known, networkImpact, unknown } from "@trunkline/migration";
+import { checkStart, known, lossesOfVm, networkImpact, unknown } from "@trunkline/migration";
 import type { MoveFacts, VlanProof } from "@trunkline/migration";
+import { emptyFabric } from "@trunkline/fabric";
+import { facts as moveFacts } from "@trunkline/migration/testing";
 import { vmId } from "@trunkline/model";
 import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
 import { Knowledge } from "../../knowledge/knowledge.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
+import { NetworkRecord } from "../../knowledge/network-record.ts";
 import { fabricNow } from "../../network/fabric-now.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { JumpingClock, VlanNetwork, cableWorks, cardAddress, source, target } from "./vlan-network.fixture.ts";
 import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
-import { VlanProofCache } from "./vlan-proof-cache.ts";
+import { PacketTests } from "./packet-tests.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
 const clock = new JumpingClock();
@@ -28,7 +31,7 @@ function questionOf(network: VlanNetwork, change: Partial<VmNic> = {}): ProofQue
 }
 
 const prove = async (network: VlanNetwork, change?: Partial<VmNic>): Promise<readonly VlanProof[]> =>
-  await finished(new VlanProofCache(network.world).prove(questionOf(network, change), never));
+  await finished(new PacketTests(network.world).prove(questionOf(network, change), never));
 
 /** Runs the packet test and the checks, and returns the results about VLANs, worst first. */
 async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
@@ -71,7 +74,7 @@ async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
     hostFiles: [],
     fabric,
     migrationNetwork: { sourceAddress: undefined, targetAddress: undefined, vlan: undefined, reaches: unread },
-    vlanProofs: await new VlanProofCache(network.world).prove(question, never),
+    vlanProofs: await new PacketTests(network.world).prove(question, never),
   };
   const predicted = { totalMs: 0, downtimeMs: 0, bytes: 0, rounds: 0, converges: true, basis: "" };
   const order = ["block", "unknown", "warn", "pass"];
@@ -183,7 +186,7 @@ describe("a test with packets", () => {
     ["only after it has had time to answer a probe", ["192.0.2.7"], false],
   ])("announces a VM %s", async (_name, addresses, isEarly) => {
     const network = new VlanNetwork({ ...working, host: "sub-interface", vmAddresses: addresses }, clock);
-    const proof = new VlanProofCache(network.world).prove(questionOf(network), never);
+    const proof = new PacketTests(network.world).prove(questionOf(network), never);
     const early = clock.sleep(500, never).then(() => network.announcements > 0);
     await finished(proof);
     expect(await early).toBe(isEarly);
@@ -224,18 +227,18 @@ describe("stored results of packet tests", () => {
 
   it("apply to other VMs in the same network without new packets", async () => {
     const network = new VlanNetwork(broken, clock);
-    const proofCache = new VlanProofCache(network.world);
-    const [proven] = await finished(proofCache.prove(questionOf(network), never));
+    const packetTests = new PacketTests(network.world);
+    const [proven] = await finished(packetTests.prove(questionOf(network), never));
     const before = network.announcements;
-    const recalled = await finished(proofCache.recall(questionOf(network, other), never));
+    const recalled = await finished(packetTests.recall(questionOf(network, other), never));
     expect(recalled).toEqual([{ ...proven, ...other, speaker: "web1" }]);
     expect(network.announcements).toBe(before);
   });
 
   it("are made once, however many VMs need them at the same time", async () => {
     const network = new VlanNetwork(working, clock);
-    const proofCache = new VlanProofCache(network.world);
-    const asked = [{}, other, {}].map(async (change) => await proofCache.recall(questionOf(network, change), never));
+    const packetTests = new PacketTests(network.world);
+    const asked = [{}, other, {}].map(async (change) => await packetTests.recall(questionOf(network, change), never));
     const answers = await finished(Promise.all(asked));
     expect(answers.flat().map(({ isHeard }) => isHeard)).toEqual([known(true), known(true), known(true)]);
     expect(network.captures).toBe(1);
@@ -243,10 +246,10 @@ describe("stored results of packet tests", () => {
 
   it("need more than one silent VM, but not a test of every VM", async () => {
     const network = new VlanNetwork({ ...working, isVmSilent: true }, clock);
-    const proofCache = new VlanProofCache(network.world);
+    const packetTests = new PacketTests(network.world);
     const captures: number[] = [];
     for (let vm = 0; vm < 4; vm += 1) {
-      await finished(proofCache.recall(questionOf(network), never));
+      await finished(packetTests.recall(questionOf(network), never));
       captures.push(network.captures);
     }
     expect(captures).toEqual([2, 4, 6, 6]);
@@ -254,9 +257,9 @@ describe("stored results of packet tests", () => {
 
   it("are made again after a minute, because a person may have corrected the switch port", async () => {
     const network = new VlanNetwork(broken, clock);
-    const proofCache = new VlanProofCache(network.world);
+    const packetTests = new PacketTests(network.world);
     const isHeard = async (): Promise<unknown> =>
-      (await finished(proofCache.recall(questionOf(network), never)))[0]?.isHeard;
+      (await finished(packetTests.recall(questionOf(network), never)))[0]?.isHeard;
     await isHeard();
     network.wiring = working;
     expect(await isHeard()).toEqual(known(false));
@@ -266,11 +269,15 @@ describe("stored results of packet tests", () => {
 
   it.each(["prove", "recall"] as const)("keep a gap until a test disproves it (%s)", async (method) => {
     const network = new VlanNetwork(broken, clock);
-    const proofCache = new VlanProofCache(network.world);
+    const networks = new NetworkRecord();
+    const packetTests = new PacketTests(network.world, networks);
     const isHeard = async (wiring: Wiring, change: Partial<ProofQuestion> = {}): Promise<unknown> => {
       network.wiring = wiring;
       await finished(clock.sleep(3_600_000, never));
-      return (await finished(proofCache[method]({ ...questionOf(network), ...change }, never)))[0]?.isHeard;
+      const question = { ...questionOf(network), ...change };
+      const vlanProofs = await finished(packetTests[method](question, never));
+      networks.add(lossesOfVm(moveFacts({ ...question, fabric: emptyFabric, vlanProofs }), networks));
+      return known(networks.reach("device br0 110", target, { from: source })?.state !== "missing");
     };
     const why = "the output is too long";
     const targetNetworking = {
@@ -283,15 +290,15 @@ describe("stored results of packet tests", () => {
     expect(await isHeard(broken, { targetNetworking })).toEqual(known(false));
     expect(await isHeard({ ...broken, delayMs: 30_000 })).toEqual(known(false));
     expect(await isHeard(working)).toEqual(known(true));
-    expect(await isHeard(working, { targetNetworking })).toBeUndefined();
+    expect(await isHeard(working, { targetNetworking })).toEqual(known(true));
   });
 
   it("are not used after the tags of the target's uplink have changed", async () => {
     const network = new VlanNetwork(working, clock);
-    const proofCache = new VlanProofCache(network.world);
-    await finished(proofCache.recall(questionOf(network), never));
+    const packetTests = new PacketTests(network.world);
+    await finished(packetTests.recall(questionOf(network), never));
     network.wiring = { ...working, host: "native" };
-    const [proof] = await finished(proofCache.recall(questionOf(network), never));
+    const [proof] = await finished(packetTests.recall(questionOf(network), never));
     expect(proof?.returns).toEqual([{ device: "eth0", isStandby: false, hasArrived: known(false) }]);
   });
 });

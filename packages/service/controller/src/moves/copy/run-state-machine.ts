@@ -20,6 +20,7 @@ import type { MoveObserver } from "../../state/move-observer.ts";
 import { sendToBothInTime, steerCopy } from "./steer-copy.ts";
 import type { CopyWatch } from "./steer-copy.ts";
 import { TargetStorage } from "./target-storage.ts";
+import type { TargetWatch } from "./target-storage.ts";
 import { controllerLimits } from "../../limits.ts";
 
 /** Event queue for one reader. After `fail`, every `take` rejects. */
@@ -50,8 +51,14 @@ class Mailbox<T> {
   }
 }
 
-/** Why Trunkline cancelled the move: its deadline passed, its copy did not converge, or the target received no more data or lost its storage. */
-export type AutoCancelReason = "deadline" | "endless" | "stalled" | "storage";
+/** Why Trunkline cancelled the move: its deadline passed, its copy did not converge, or the target received no more data or lost its storage or network. */
+export type AutoCancelReason = "deadline" | "endless" | "stalled" | "storage" | "network";
+
+const targetFaults: Readonly<Partial<Record<AutoCancelReason, string>>> = {
+  stalled: "receives no more data",
+  storage: "cannot read the VM's disks",
+  network: "has lost a network of the VM",
+};
 
 export interface MoveRun {
   readonly state: MoveState;
@@ -83,6 +90,7 @@ export interface RunOptions extends EffectOptions {
   readonly leave?: AbortSignal;
   /** The VM's disks, whose storage the target must keep during the copy. */
   readonly disks?: readonly VmDisk[];
+  readonly network?: TargetWatch;
   readonly resumeFrom?: MoveState;
 }
 
@@ -116,26 +124,25 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   options.cancel.addEventListener("abort", onCancel, { once: true });
   const onLeave = (): void => mailbox.fail(options.leave?.reason);
   options.leave?.addEventListener("abort", onLeave, { once: true });
-  const storage = new TargetStorage(world, request, options.disks ?? []);
+  const needs = new Map<AutoCancelReason, TargetWatch>([
+    ["storage", new TargetStorage(world, request, options.disks ?? [])],
+    ...(options.network === undefined ? [] : [["network", options.network] as const]),
+  ]);
+  const mustWait = (): boolean => [...needs.values()].some(({ isInDoubt }) => isInDoubt);
 
   const askForPostCopy = (): void => {
     mailbox.put({ kind: "post-copy-requested" });
   };
   const autoCancel: { for?: MoveRun["autoCancelReason"]; room?: MoveFailure } = {};
   const endCopy = (why: AutoCancelReason): void => {
-    const hasTargetFailed = why === "stalled" || why === "storage";
+    const hasTargetFailed = why in targetFaults;
     if (hasTargetFailed && canGiveUp(state)) {
       autoCancel.for ??= why;
       mailbox.put({ kind: "target-given-up" });
       return;
     }
     // No post-copy to a failed target: the guest would wait forever for its memory pages or its disk.
-    if (
-      request.plan?.postCopy === "at-deadline" &&
-      state.phase === "copying" &&
-      !hasTargetFailed &&
-      !storage.isInDoubt
-    ) {
+    if (request.plan?.postCopy === "at-deadline" && state.phase === "copying" && !hasTargetFailed && !mustWait()) {
       void sendFramesToBoth().then(askForPostCopy);
       return;
     }
@@ -178,15 +185,15 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         observer.phase(state.phase, state);
         if (event.kind === "target-given-up")
           observer.remark(
-            `${request.target} ${autoCancel.for === "storage" ? "cannot read the VM's disks" : "receives no more data"}, so the migration is being cancelled`,
+            `${request.target} ${targetFaults[autoCancel.for ?? "stalled"]}, so the migration is being cancelled`,
           );
       }
       for (const effect of next.effects)
         void effects.run(effect, abortController.signal).then(
           async (result) => {
             // The downtime limit cannot hold back a guest that writes no memory.
-            if (result?.kind === "performed" && canGiveUp(state) && storage.isInDoubt && (await storage.isLost()))
-              endCopy("storage");
+            for (const [why, need] of result?.kind === "performed" ? needs : [])
+              if (canGiveUp(state) && need.isInDoubt && (await need.isLost())) endCopy(why);
             if (result !== undefined) mailbox.put(result);
           },
           (error: unknown) => {
@@ -197,9 +204,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         isPolling = true;
         watchRoom().catch((error: unknown) => mailbox.fail(error));
         if (request.guest === "off") continue;
-        storage.watch(() => endCopy("storage"), abortController.signal).catch((error: unknown) => mailbox.fail(error));
-        const mustWait = (): boolean => storage.isInDoubt;
-        poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
+        for (const [why, need] of needs)
+          need.watch(() => endCopy(why), abortController.signal).catch((error: unknown) => mailbox.fail(error));
+        const onProgress = options.network?.observe?.bind(options.network);
+        poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait, onProgress }, seen, abortController.signal);
       }
     } while (!isAtRest(state));
     timeline.leave();

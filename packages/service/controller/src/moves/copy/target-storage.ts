@@ -3,7 +3,7 @@
  * switch-over, so the migration would complete, and the guest would then wait for its disk.
  */
 import type { DiskBacking, MoveRequest, VmDisk } from "@trunkline/model";
-import type { HostFiles, World } from "@trunkline/ports";
+import type { HostFiles, TransferProgress, World } from "@trunkline/ports";
 import { storageAnswers, storageOf } from "../../facts/disks/stalled-storage.ts";
 
 const limits = {
@@ -14,7 +14,17 @@ const limits = {
   outageMs: 60_000,
 } as const;
 
-export class TargetStorage {
+/** Watches something that the guest needs on the target. */
+export interface TargetWatch {
+  /** The switch-over must wait. */
+  readonly isInDoubt: boolean;
+  /** Waits for the result of a test that is under way. */
+  isLost(): Promise<boolean>;
+  observe?(progress: TransferProgress): void;
+  watch(onOutage: () => void, signal: AbortSignal): Promise<void>;
+}
+
+export class TargetStorage implements TargetWatch {
   readonly #world: Pick<World, "files" | "clock">;
   readonly #target: MoveRequest["target"];
   /** One image of each storage. */
@@ -33,12 +43,10 @@ export class TargetStorage {
     this.#images = [...new Map(images.map((image) => [storageOf(image), image])).values()];
   }
 
-  /** The switch-over must wait. */
   get isInDoubt(): boolean {
     return this.#lostSinceMs.size > 0 || this.#world.clock.nowMs() - (this.#test?.beganMs ?? Infinity) > limits.lateMs;
   }
 
-  /** Waits for the result of a late test. */
   async isLost(): Promise<boolean> {
     if (this.#lostSinceMs.size === 0 && this.isInDoubt) await this.#test?.done;
     return this.#lostSinceMs.size > 0;

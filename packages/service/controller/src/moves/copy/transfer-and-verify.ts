@@ -1,6 +1,6 @@
 import { TrunklineError, noHandoverRemark, renamedNic, renamedVm } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
-import { lostSnapshots } from "@trunkline/migration";
+import { lostSnapshots, observationsOfReport } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures, Journal } from "@trunkline/ports";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
@@ -17,6 +17,7 @@ import { noteDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { onLinks } from "./sent-bytes.ts";
 import { endStoppedCopies } from "./stopped-disks.ts";
+import { TargetNetwork } from "./target-network.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "../limits.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
@@ -76,6 +77,7 @@ export async function transferAndVerify(
       handover,
       observer,
       disks: renamedVm(facts.vm, request.renames).disks,
+      network: new TargetNetwork(world, request, facts, judged.late),
       ...signals,
     });
     const [handedOver, figures, links, arrived, disks, descriptions] = await Promise.all([
@@ -100,6 +102,7 @@ export async function transferAndVerify(
       handedOver,
       after: [...disks, ...descriptions],
     });
+    world.knowledge.networks.add(observationsOfReport(facts, report, world.clock.timestamp()));
     // The pause of a failed migration has no figure. It lies within these two phases.
     const pausedMs = sent?.downtimeMs ?? (run.phases["switching"] ?? 0) + (run.phases["reconciling"] ?? 0);
     if (pausedMs > limits.harmlessPauseMs) await catchUpClock(world, request, report);

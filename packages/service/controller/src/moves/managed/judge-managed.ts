@@ -18,7 +18,6 @@ import { TrunklineError, holdsMemory } from "@trunkline/model";
 import type { ManagedVm, ManagerReading, MoveRequest, CheckResult, HostName } from "@trunkline/model";
 import { managedError } from "@trunkline/ports";
 import type { Journal, ManagedCluster } from "@trunkline/ports";
-import { RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { ManagedCopy } from "@trunkline/migration";
 import { evpnMoves } from "../../facts/network/evpn-moves.ts";
 import type { TaggedVm } from "../../facts/network/evpn-moves.ts";
@@ -26,7 +25,7 @@ import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readEvpnTables } from "../../network/evpn-tables.ts";
 import { askManagedFabric } from "../../network/fabric-view.ts";
 import type { FabricAnswer } from "../../plane/control-plane.ts";
-import { followersOf } from "../followers.ts";
+import { checkPlacement } from "../check-placement.ts";
 import type { JudgedMove, MoveContext } from "../judged-move.ts";
 
 const limits = {
@@ -152,32 +151,25 @@ export async function judgeManagedMove(
     { vm: taggedNics(fabric, vm), fabric, source: vm.host, target },
     async (macs) => await readEvpnTables(world.evpnSwitches?.() ?? [], macs, signal),
   );
-  const rulesOf = (guest: ManagedVm): readonly CheckResult[] => {
+  const placementOf = (guest: ManagedVm): readonly CheckResult[] => {
     const carried = group.filter((other) => other !== guest).map(arrivalOf(target));
-    return new RuleIndex(snapshot, [...followersOf(context, asked), ...others, ...carried]).checks(
-      guest,
-      target,
-      asked.asked.origin !== "operator",
-    );
+    return checkPlacement(context, { vm: guest, target, request: asked, carried });
   };
   const ofFollowers = followers.flatMap((follower, at) => {
     const own = { ...facts, vm: follower };
     return checkFollower(own, vm, [
       ...(verdicts[at] ?? []),
       ...checkManagedNetwork(own, 0).checks,
-      ...rulesOf(follower),
+      ...placementOf(follower).filter(({ subject }) => subject !== target),
     ]);
   });
-  const host = snapshot.hosts.find(({ name }) => name === target);
-  const held = host && whyHeld(host);
   const found = checkManagedMove(facts, [
     ...verdict,
     ...ofNetwork,
     ...counted.checks,
-    ...rulesOf(vm),
+    ...placementOf(vm),
     ...groupChecks(vm, followers, target),
     ...ofFollowers,
-    ...(held === undefined ? [] : [held]),
   ]);
   const checks = acceptBlocks(found, asked.accept, asked.asked.by);
   const isBlockedByCount = checks.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");

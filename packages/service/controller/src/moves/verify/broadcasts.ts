@@ -9,7 +9,7 @@ import type { VlanProof } from "@trunkline/migration";
 import { inspectNics } from "../../facts/network/inspect-nics.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofCache } from "../../facts/network/vlan-proof-cache.ts";
+import { PacketTests } from "../../facts/network/packet-tests.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */
@@ -33,8 +33,8 @@ export async function broadcastsReceived(
       to: nic,
     }));
     const ends = { source: target, target: source, isOneWay: true, renames: renames && { networks, images: [] } };
-    const proofCache = new VlanProofCache(world);
-    const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: proofCache };
+    const packetTests = new PacketTests(world, world.knowledge.networks);
+    const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: packetTests };
     const { vlanProofs: proofs } = await inspectNics(world, question, signal);
     return proofs.flatMap((proof) => {
       const { mac: nic, isHeard } = proof;
