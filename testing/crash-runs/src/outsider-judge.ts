@@ -66,6 +66,7 @@ export class OutsiderJudge {
   readonly #restartedAway = new Set<string>();
   readonly #ownStarts = new Set<Copy["memory"]["start"]>();
   readonly #restartsMs = new Map<VmId, readonly number[]>();
+  readonly #killed = new WeakSet<Copy>();
   readonly #quickReboots = new Set<Stop>();
   /** Since when the present controller can see that a healthy host answers no pings. -Infinity: for long enough. */
   readonly #blindSinceMs = new Map<string, number>();
@@ -78,7 +79,10 @@ export class OutsiderJudge {
     for (const host of cluster.hosts) {
       host.onStart = (copy, starter) => this.#judgeStart(copy, starter);
       host.onKill = (copy, ending) => this.#judgeKill(copy, ending);
-      host.onStop = (copy, ending) => this.fates.stopped(copy, ending);
+      host.onStop = (copy, ending) => {
+        this.#judgeKill(copy, ending);
+        this.fates.stopped(copy, ending);
+      };
       const supply = cluster.supply(host.name);
       supply.excuse = `${host.name} was fenced`;
       supply.onOff = () => this.#judgeCut(host);
@@ -234,8 +238,10 @@ export class OutsiderJudge {
       this.#violate("chased", `${vm.name} starts on ${host.name} while the site shuts down`);
   }
 
-  /** A copy that is still starting has never run, so its end loses nothing. */
+  /** Judges the moment of the order, not that of a slow exit. A copy that is still starting has never run. */
   #judgeKill(copy: Copy, ending: Ending): void {
+    if (this.#killed.has(copy)) return;
+    this.#killed.add(copy);
     const { vm, host } = copy;
     const others = this.fates.copies().filter((other) => other !== copy && other.vm.id === vm.id);
     const isLeftByMigration =
