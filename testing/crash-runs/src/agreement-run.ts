@@ -70,6 +70,8 @@ class Story {
   readonly #readsSwitches: boolean;
   /** The VLANs that ports lack, with the time since which the matrix shows it. */
   readonly #gaps = new Map<string, number>();
+  /** Since when the matrix shows each other VLAN as working. */
+  readonly #working = new Map<string, number>();
   readonly #places = new Map<string, string | undefined>();
   #store: OpenStore;
   #controller: TestService;
@@ -149,6 +151,7 @@ class Story {
     if (isCarried === !this.#gaps.has(gap)) return;
     if (isCarried) this.#gaps.delete(gap);
     else this.#gaps.set(gap, Infinity);
+    this.#working.delete(gap);
     const carried = vlans.filter((one) => !this.#gaps.has(`${host} ${one}`));
     this.#stage.cluster.outsider.setTrunk("s1", `to-${host}`, [migrationVlan, ...carried]);
     this.#stage.run.event(isCarried ? "port repaired" : "port broken", gap);
@@ -223,13 +226,17 @@ class Story {
         const [host] = cluster.runningOn(vm);
         const knownMs = clock.nowMs() - (this.#gaps.get(`${host} ${vlan}`) ?? Infinity);
         const before = this.#places.get(vm) ?? host;
-        // A VM that is already cut off loses nothing.
-        const hasLost = host !== before && !this.#gaps.has(`${before} ${vlan}`) && knownMs > limits.graceMs + 1_000;
+        // A VM loses nothing while it is cut off, or is not known to be connected again.
+        const workedMs = clock.nowMs() - (this.#working.get(`${before} ${vlan}`) ?? Infinity);
+        const hasLost = host !== before && Math.min(knownMs, workedMs) > limits.graceMs + 1_000;
         if (hasLost) run.violate("known-gap", `${vm} has switched over to ${host}, ${knownMs} ms after the alarm`);
         this.#places.set(vm, host ?? before);
       }
       if (second % limits.tickS !== 0) continue;
       const cells = await this.#cells();
+      for (const [cell, { state }] of cells)
+        if (state !== "ok" || this.#gaps.has(cell)) this.#working.delete(cell);
+        else if (!this.#working.has(cell)) this.#working.set(cell, clock.nowMs());
       for (const [gap, sinceMs] of this.#gaps)
         this.#gaps.set(gap, cells.get(gap)?.state === "missing" ? Math.min(sinceMs, clock.nowMs()) : Infinity);
     }

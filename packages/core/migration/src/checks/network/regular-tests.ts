@@ -36,9 +36,10 @@ export function gapsOfNic(
   question: Pick<ReachQuestion, "counts" | "tag"> = {},
 ): readonly NetworkGap[] {
   const { vm, source, target, fabric, sourceNetworking } = facts;
-  if (endsAtHost(nic, sourceNetworking) === true || hasTestedSilence(facts, nic, question.tag)) return [];
+  if (endsAtHost(nic, sourceNetworking) === true) return [];
   const asked = { ...question, from: hostName(source), vm: vm.id, bytes: usedMtu(nic, sourceNetworking) };
   return networksOnTarget(facts, nic).flatMap(({ id, label }) => {
+    if (question.tag === undefined && hasTestedSilence(facts, nic, networks.reach(id, hostName(source)))) return [];
     const found = networks.reach(id, hostName(target), asked);
     if (found?.state !== "missing") return [];
     // LISP forwards no broadcasts between sites.
@@ -48,10 +49,12 @@ export function gapsOfNic(
   });
 }
 
-/** `vlan-heard` has judged the loss of the VM's own packets, which is harmless if the VM is already cut off. */
-const hasTestedSilence = ({ vlanProofs }: MoveFacts, { mac }: VmNic, tag: number | undefined): boolean =>
-  tag === undefined &&
-  vlanProofs.some((proof) => proof.mac === mac && isConclusive(proof) && proof.isHeard.known && !proof.isHeard.value);
+/** `vlan-heard` has judged the loss of the VM's own packets, which is harmless until the source has the network again. */
+function hasTestedSilence({ vlanProofs }: MoveFacts, { mac }: VmNic, ofSource: Observation | undefined): boolean {
+  const proof = vlanProofs.find((one) => one.mac === mac);
+  if (proof === undefined || !isConclusive(proof) || !proof.isHeard.known || proof.isHeard.value) return false;
+  return ofSource?.state !== "ok" || ofSource.testedAt <= (proof.testedAt ?? ofSource.testedAt);
+}
 
 /** Returns the problems of the target that `current` neither reports nor disproves. */
 export function knownProblemsOfTarget(

@@ -17,9 +17,14 @@ import type { OpenDisks } from "./open-disks.ts";
 const limits = {
   /** Time after a start within which a survey may still have been answered before the start. */
   surveyLagMs: 5_000,
+  /** Maximum age of the surveys before a start. */
+  surveyAgeMs: 1_000,
 } as const;
 
-export interface StartGuardOptions extends Pick<FailoverOptions, "world" | "store" | "snapshot" | "isOffByOrder"> {
+export interface StartGuardOptions extends Pick<
+  FailoverOptions,
+  "world" | "store" | "snapshot" | "isOffByOrder" | "refreshHosts"
+> {
   readonly seen: LastSeenTracker;
   readonly disks: OpenDisks;
   readonly isOff: (host: HostName) => boolean;
@@ -59,6 +64,7 @@ export class StartGuard {
 
   /** Runs `start` unless the VM would be a second writer. @throws vm.no-place, and the errors of `start`. */
   async allow(writer: Writer, start: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    await this.#surveyAgain();
     const why = this.#judge(writer, await this.#writers(signal));
     if (why !== null) throw secondWriterError(writer, why);
     const claim: Claim = { writer };
@@ -72,6 +78,16 @@ export class StartGuard {
     } finally {
       claim.endedAt = this.#options.world.clock.timestamp();
     }
+  }
+
+  /** libvirt sends no event about another program's start until it has ended, which can take minutes. */
+  async #surveyAgain(): Promise<void> {
+    const { world, snapshot, refreshHosts } = this.#options;
+    const now = world.clock.timestamp();
+    const due = snapshot().hosts.filter(
+      ({ reach, observedAt }) => reach.kind === "up" && msBetween(observedAt ?? now, now) >= limits.surveyAgeMs,
+    );
+    if (due.length > 0) await refreshHosts(due.map(({ name }) => name));
   }
 
   #judge(writer: Writer, { index, unread }: Writers): string | null {
