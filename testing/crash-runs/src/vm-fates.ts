@@ -95,12 +95,12 @@ export class VmFates {
     this.#stops.delete(vm.id);
   }
 
-  stopped(copy: Copy, { reason, stateReason = reason, isByOutsider = false }: Ending): void {
+  stopped(copy: Copy, { reason, stateReason = reason, isByOutsider }: Ending): void {
     if (reason === "migrated-away" || !hasGuest(copy)) return;
     const { host, vm } = copy;
     // The VM has stopped before, and only loses a spare copy.
     const isSpare =
-      (reason === "destroyed" && !isByOutsider) ||
+      (reason === "destroyed" && isByOutsider !== true) ||
       (copy.reason === "user" && this.copies().some((other) => other.vm.id === vm.id));
     if (isSpare && this.#stops.has(vm.id)) return;
     const unplanned = host.power === "on" ? "killed" : "power";

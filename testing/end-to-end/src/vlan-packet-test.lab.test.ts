@@ -86,7 +86,8 @@ describe.runIf(process.getuid?.() === 0).each(makes)("with $make", ({ topology, 
     const session = new Session(lab, vm);
     try {
       await session.echoed();
-      const rate = Math.ceil(((predicted?.bytes ?? 0) * 8) / 60e6);
+      // At this rate, the copy ends after one round, which has about two thirds of the predicted bytes.
+      const rate = Math.ceil(((predicted?.bytes ?? 0) * 8) / 90e6);
       const move = migrate("--rate", `${rate}M`, "--mode", "precopy", "--transport", "plain", "--max-downtime", "20s");
       await move.says(/copying/);
       await pause(30_000);

@@ -110,7 +110,7 @@ export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }:
     vms.filter(({ isLastSeen }) => !isLastSeen),
     ({ id }) => id,
   );
-  return records.flatMap((record) => {
+  return records.flatMap((record): readonly LastSeenVm[] => {
     const { id, secondCopy: known } = record;
     const copies = observed.get(id) ?? [];
     const [first, second] = [copies.find(({ power }) => power === "running"), copies.find(isPaused)];

@@ -57,7 +57,8 @@ export class TargetNetwork implements TargetWatch {
   async isLost(): Promise<boolean> {
     if (this.#doubtfulTest !== undefined && !this.#hasGap)
       await tryRead(unlessAborted(this.#doubtfulTest, this.#world.clock.deadline(limits.resultMs)));
-    return this.#hasGap;
+    // Doubt that remains counts as a loss, because a cancellation costs only time.
+    return this.isInDoubt;
   }
 
   observe({ memoryRemainingBytes, disks, rateBps = 0 }: TransferProgress): void {
