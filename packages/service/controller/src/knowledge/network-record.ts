@@ -19,7 +19,7 @@ export interface CheckedVm {
 }
 
 /** Holds the blocks of a VM without a network. */
-export const noNetwork = "";
+const noNetwork = "";
 
 export class NetworkRecord implements ObservedNetworks {
   /** Emits when a network goes missing at a host, or comes back. */

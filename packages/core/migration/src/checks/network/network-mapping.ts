@@ -33,7 +33,7 @@ export function mappedNetworksMatch(facts: MoveFacts): readonly CheckResult[] {
   });
 }
 
-export const hasRequestedNetwork = ({ requestedNetworks = [] }: MoveFacts, nic: VmNic): boolean =>
+const hasRequestedNetwork = ({ requestedNetworks = [] }: MoveFacts, nic: VmNic): boolean =>
   requestedNetworks.some(({ from, to }) => replacedStart(networkNameOf(nic) ?? "", [[from, to]]) !== undefined);
 
 export function isProvenSame(facts: MoveFacts, nic: VmNic): boolean {

@@ -206,8 +206,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         if (request.guest === "off") continue;
         for (const [why, need] of needs)
           need.watch(() => endCopy(why), abortController.signal).catch((error: unknown) => mailbox.fail(error));
-        const onProgress = options.network?.observe?.bind(options.network);
-        poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait, onProgress }, seen, abortController.signal);
+        poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
       }
     } while (!isAtRest(state));
     timeline.leave();

@@ -43,7 +43,6 @@ export interface SteeredCopy {
   readonly askForPostCopy: () => void;
   /** While this is true, the guest must stay on the source. */
   readonly mustWait?: () => boolean;
-  readonly onProgress?: ((progress: TransferProgress) => void) | undefined;
   readonly endCopy: (why: "endless" | "stalled") => void;
 }
 
@@ -70,7 +69,6 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.tracer.observe(progress);
       watch.curve.observe(progress);
       observer.progress(progress);
-      copy.onProgress?.(progress);
       await (copy.mustWait?.() === true ? steer.hold(bounded) : steer.observe(progress, bounded));
       // Compression by a relay does not make later rounds faster.
       const memorySentBytes = (isRelayed(request) ? progress.pageBytes : undefined) ?? progress.memorySentBytes;

@@ -7,7 +7,6 @@ import type { MoveFacts, UsedNetwork } from "@trunkline/migration";
 import { propertiesOf } from "@trunkline/model";
 import type { HostName, MoveRequest, VmNic } from "@trunkline/model";
 import { unlessAborted } from "@trunkline/ports";
-import type { TransferProgress } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { hasArrived, testBothWays } from "../../facts/network/frame-test.ts";
 import { observationsOfFrames } from "../../facts/network/recorded-frames.ts";
@@ -20,13 +19,8 @@ import type { TargetWatch } from "./target-storage.ts";
 
 const limits = {
   pollMs: 1_000,
-  /** Pause between two tests: the longest, and the one near the end of the copy or during an outage. */
-  longestPauseMs: 30_000,
-  shortestPauseMs: 5_000,
-  /** The end is near if the guest is paused within this time. A loss takes about half of it to prove. */
-  nearEndMs: 20_000,
-  /** A shorter copy relies on the checks before it. */
-  shortCopyMs: 10_000,
+  /** Pause before each test. The end of a copy cannot be foreseen, because QEMU skips unused memory in an instant. */
+  pauseMs: 10_000,
   /** Longest time that a paused guest waits for a test whose first frames are missing. */
   resultMs: 8_000,
   /** Duration of an outage after which the migration is cancelled. Spanning tree may block a port for 50 s. */
@@ -38,7 +32,6 @@ export class TargetNetwork implements TargetWatch {
   readonly #request: MoveRequest;
   readonly #beganAt: string;
   #facts: MoveFacts;
-  #leftMs = Infinity;
   #doubtfulTest: Promise<unknown> | undefined;
 
   /** @param late the complete facts, if the source still listens to the guest. */
@@ -61,26 +54,18 @@ export class TargetNetwork implements TargetWatch {
     return this.isInDoubt;
   }
 
-  observe({ memoryRemainingBytes, disks, rateBps = 0 }: TransferProgress): void {
-    const copyMs = ((memoryRemainingBytes + (disks?.remainingBytes ?? 0)) * 8_000) / rateBps;
-    if (rateBps > 0) this.#leftMs = copyMs - (this.#request.plan?.maxDowntimeMs ?? 0);
-  }
-
   async watch(onOutage: () => void, signal: AbortSignal): Promise<void> {
     const { clock, knowledge } = this.#world;
     // Between other hosts, test frames can disprove nothing.
     const joined = this.#nics.filter((nic) => areHostsJoined(this.#facts, nic, knowledge.networks));
-    const beganMs = clock.nowMs();
-    let [testedMs, lostSinceMs] = [beganMs, Infinity];
+    let [testedMs, lostSinceMs] = [clock.nowMs(), Infinity];
     while (this.#nics.length > 0) {
       await clock.sleep(limits.pollMs, signal).catch(() => undefined);
       if (signal.aborted) return;
       const nowMs = clock.nowMs();
       lostSinceMs = this.#hasGap ? Math.min(lostSinceMs, nowMs) : Infinity;
       if (nowMs - lostSinceMs >= limits.outageMs) onOutage();
-      const isUrgent = lostSinceMs <= nowMs || this.#leftMs <= limits.nearEndMs;
-      const pauseMs = isUrgent ? limits.shortestPauseMs : limits.longestPauseMs;
-      if (nowMs - testedMs < pauseMs || nowMs - beganMs < limits.shortCopyMs) continue;
+      if (nowMs - testedMs < limits.pauseMs) continue;
       const onDoubt = (): void => {
         this.#doubtfulTest = test;
       };

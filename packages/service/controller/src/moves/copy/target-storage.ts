@@ -3,7 +3,7 @@
  * switch-over, so the migration would complete, and the guest would then wait for its disk.
  */
 import type { DiskBacking, MoveRequest, VmDisk } from "@trunkline/model";
-import type { HostFiles, TransferProgress, World } from "@trunkline/ports";
+import type { HostFiles, World } from "@trunkline/ports";
 import { storageAnswers, storageOf } from "../../facts/disks/stalled-storage.ts";
 
 const limits = {
@@ -20,7 +20,6 @@ export interface TargetWatch {
   readonly isInDoubt: boolean;
   /** Waits for the result of a test that is under way. */
   isLost(): Promise<boolean>;
-  observe?(progress: TransferProgress): void;
   watch(onOutage: () => void, signal: AbortSignal): Promise<void>;
 }
 
