@@ -86,9 +86,9 @@ describe.runIf(process.getuid?.() === 0).each(makes)("with $make", ({ topology, 
     const session = new Session(lab, vm);
     try {
       await session.echoed();
-      // At this rate, the copy ends after one round, which has about two thirds of the predicted bytes.
-      const rate = Math.ceil(((predicted?.bytes ?? 0) * 8) / 90e6);
-      const move = migrate("--rate", `${rate}M`, "--mode", "precopy", "--transport", "plain", "--max-downtime", "20s");
+      // At this rate, the copy ends after one round, which has about two fifths of the predicted bytes.
+      const rate = Math.ceil(((predicted?.bytes ?? 0) * 8) / 150e6);
+      const move = migrate("--rate", `${rate}M`, "--mode", "precopy", "--transport", "plain", "--max-downtime", "30s");
       await move.says(/copying/);
       await pause(30_000);
       await carry(false);
