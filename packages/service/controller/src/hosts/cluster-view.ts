@@ -59,7 +59,7 @@ export class ClusterView implements ClusterPlane {
     return this.#options.facts.current();
   }
 
-  /** Updates what the snapshot knows about caches, routes and private networks. Call it before choosing a host. Never rejects. */
+  /** Reads the caches, routes and private networks again. Call it before choosing a host. Never rejects. */
   async preparePlacement(): Promise<void> {
     const { facts } = this.#options;
     await Promise.all([facts.readCaches(), facts.readRoutes(), facts.readPrivateNetworks()]);

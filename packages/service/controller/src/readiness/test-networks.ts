@@ -86,8 +86,9 @@ const largeId = ({ id }: UsedNetwork): string => `${id} in full size`;
 const ofHosts = { counts: ({ by }: Observation) => by !== "vm" && by !== "ports" };
 
 interface Ends {
-  /** The hosts that exchange small frames, and those that also exchange frames of the network's MTU. */
+  /** Hosts that take part in the test with small frames. */
   readonly small: readonly Member[];
+  /** Hosts whose own MTU is large enough for the test with full-sized frames. */
   readonly large: readonly Member[];
   readonly findings: readonly Finding[];
 }
