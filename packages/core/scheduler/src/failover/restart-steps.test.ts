@@ -41,6 +41,12 @@ function play(changes: Readonly<Record<number, Partial<RestartStatus>>>, from = 
 const refused = (why: string, isLocked = false): Partial<RestartStatus> => ({ outcome: { why, isLocked } });
 
 describe("a VM whose host failed", () => {
+  it("waits for a person if somebody has started and stopped it on its own host", () => {
+    const stopped = { home: "answers", place: h1, wasStoppedAtHome: true } as const;
+    expect(play({ 1: stopped })).toEqual(["given-up -"]);
+    expect(play({ 1: stopped }, retriedRestart(begun, at(0), false))).toEqual(["starting h1 !"]);
+  });
+
   it("records paused copies of failed migrations as old copies", () => {
     const observed = { ...defaultStatus, at: at(1), runsOn: h2, leftOn: [h2, h3] };
     expect(nextRestartStep(begun, observed).restart).toMatchObject({ phase: "running", oldCopies: [h1, h3] });

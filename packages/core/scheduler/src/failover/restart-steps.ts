@@ -25,6 +25,8 @@ export interface RestartStatus {
    * inventory, so its state cannot be checked.
    */
   readonly home: "off" | "answers" | "removed" | "unknown";
+  /** The failed host has booted, and reports that the VM was shut down or destroyed since. */
+  readonly wasStoppedAtHome?: boolean;
   /** A host that reports the VM as running or paused. */
   readonly runsOn: HostName | null;
   /** A host that reports the VM as starting up. */
@@ -121,6 +123,8 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   if (status.mayRunOn !== null)
     return rest(lost(restart, at, `it may run on ${status.mayRunOn}, which does not answer`));
   if (status.isMoving) return rest(lost(restart, at, "the result of its last migration is not known yet"));
+  if (status.wasStoppedAtHome === true && restart.isRetried !== true && restart.tries.length === 0)
+    return rest(inPhase(restart, "given-up", at, `somebody has started and stopped it since ${restart.from} booted`));
   const obstacle = home === "answers" ? (status.homeObstacle ?? null) : status.obstacle;
   if (obstacle !== null) return rest(inPhase(restart, "held", at, obstacle));
   if (!cannotRun(home)) return rest(lost(restart, at, unprovenText(restart, home)));

@@ -281,6 +281,8 @@ export class VmRestarts {
           : isKnown(this.#options, from)
             ? "unknown"
             : "removed",
+      wasStoppedAtHome:
+        home?.kind === "present" && ["shutdown", "destroyed"].includes(home.reason) && this.#hasBooted(restart),
       runsOn: isRunning(there) ? target : isRunning(home) ? from : seenOn,
       startsOn: this.#startsOn(vm, phase === "starting" ? target : null),
       startingForMs: this.#startingForMs(vm, isStarting),
@@ -304,6 +306,13 @@ export class VmRestarts {
         ? this.#atHome(restart, turn, signal)
         : { place: place.host, placeWhy: place.why }),
     };
+  }
+
+  /** libvirt forgets at a boot why its VMs have stopped. */
+  #hasBooted({ vm, from }: VmRestart): boolean {
+    const { intents, seen, isBootVerified } = this.#options;
+    const [bootedAt, stop] = [intents.boots.get(from)?.bootedAt, seen.get(vm)?.stop];
+    return isBootVerified(from) && bootedAt !== undefined && stop !== undefined && bootedAt >= stop.at;
   }
 
   #whyAwaitsHome(restart: VmRestart, known: LastSeenVm): string | null {
