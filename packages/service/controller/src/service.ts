@@ -192,6 +192,7 @@ export class Service implements ControlPlane {
       surveyed: () => collector.current(),
       memoryOvercommit: () => policy.memoryOvercommit ?? 1,
       stoppedVmsOf: (host) => intents.standbys.get(host)?.stoppedVms ?? [],
+      evacuatedFrom: (host) => intents.evacuations.get(host)?.vms.map(({ vm }) => vm) ?? [],
       readFabric: async () => await this.fabric.withRoutes(),
     });
     const cluster = new ClusterView({ facts, hosts, managed, clock: world.clock, isReadOnly });

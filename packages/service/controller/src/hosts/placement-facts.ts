@@ -4,7 +4,7 @@
  */
 import type { Fabric } from "@trunkline/fabric";
 import { isInStandby } from "@trunkline/model";
-import type { HostName, Snapshot, VmObservation } from "@trunkline/model";
+import type { HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import { withFabric, withMatchingVms } from "@trunkline/scheduler";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -18,6 +18,8 @@ export interface PlacementFactsOptions {
   readonly surveyed: () => Snapshot;
   readonly memoryOvercommit: () => number;
   readonly stoppedVmsOf: (host: HostName) => readonly VmObservation[];
+  /** The VMs of the host's evacuation, also those that have left. */
+  readonly evacuatedFrom: (host: HostName) => readonly VmId[];
   /** Resolves to undefined if no gateways, sites or flows are known. */
   readonly readFabric: () => Promise<Fabric | undefined>;
 }
@@ -32,7 +34,7 @@ export class PlacementFacts {
   constructor(options: PlacementFactsOptions) {
     this.#options = options;
     this.#caches = new HostCaches(options.world);
-    this.#privateNetworks = new PrivateNetworks(options.world);
+    this.#privateNetworks = new PrivateNetworks(options.world, options.evacuatedFrom);
   }
 
   /** Returns the same object until something changes. */

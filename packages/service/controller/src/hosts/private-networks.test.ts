@@ -20,7 +20,7 @@ const link = (name: string, more: Partial<HostLink>): HostLink => ({
 /** Each step names the VMs that still run on the host. All are connected to br0. */
 function groupsAfter(hasUplink: boolean, maintenance: string, ...steps: readonly (readonly number[])[]): unknown {
   const world = withKnowledge({ clock: new VirtualClock() } as unknown as World);
-  const networks = new PrivateNetworks(world);
+  const networks = new PrivateNetworks(world, () => []);
   for (const step of steps) {
     const taps = step.map((vm) => link(`vnet${vm}`, { kind: "tun", master: "br0", mac: `fe${macOf(vm)}` }));
     const uplinks = hasUplink ? [link("eth0", { master: "br0" })] : [];
@@ -42,4 +42,22 @@ test("a VM that an evacuation has migrated stays in its group, but not one that 
   expect(groupsAfter(false, "entering", [1, 2, 3], [3])).toEqual(["vm1,vm2,vm3"]);
   expect(groupsAfter(false, "no", [1, 2, 3], [2, 3])).toEqual(["vm2,vm3"]);
   expect(groupsAfter(false, "entering", [1, 2], [])).toEqual([]);
+});
+
+test("a controller that starts during an evacuation finds the members that have left", () => {
+  const world = withKnowledge({ clock: new VirtualClock() } as unknown as World);
+  const vms = [1, 2].map((vm) => {
+    const on = hostName(`h${vm}`);
+    const tap = link("vnet0", { kind: "tun", master: "br0", mac: `fe${macOf(vm)}` });
+    world.knowledge.recordLinks(on, known([link("br0", { kind: "bridge" }), tap]));
+    const id = vmId(`00000000-0000-4000-8000-00000000000${vm}`);
+    return { id, name: `vm${vm}`, host: on, power: "running", macs: [`52${macOf(vm)}`] };
+  });
+  const hosts = vms.map(({ host: name }) => ({ name, maintenance: name === host ? "entering" : "no" }));
+  const groupsWith = (away: typeof vms): unknown => {
+    const networks = new PrivateNetworks(world, () => away.map(({ id }) => id));
+    networks.update({ hosts, vms } as unknown as Snapshot);
+    return networks.rules.map((rule) => rule.vms.map(({ name }) => name).join());
+  };
+  expect([groupsWith(vms.slice(1)), groupsWith([])]).toEqual([["vm1,vm2"], []]);
 });
