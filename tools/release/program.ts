@@ -14,7 +14,7 @@ export const root = join(import.meta.dirname, "../..");
 /** The exports of these modules never change in a release. The build evaluates them, so that commands start faster. */
 const constantModules = [
   "packages/service/adapters/src/host/files/image-scripts.ts",
-  "packages/service/adapters/src/relay/script.ts",
+  "packages/service/adapters/src/host-programs/sources.ts",
   "packages/interfaces/api/src/client/routes.ts",
   "packages/interfaces/cli/src/completion/command-tree.ts",
   "packages/interfaces/cli/src/outline.ts",

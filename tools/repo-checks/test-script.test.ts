@@ -64,7 +64,18 @@ beforeEach(() => {
   machine.command("git", "case $3 in describe) echo abc123 ;; diff) printf docs/start.md ;; esac");
   machine.command("tgtd", "exit 0");
   machine.command("chromium", "exit 0");
-  machine.set("installed", "tgt", "chromium", "zsh", "fish", "ansible-core", "prometheus", "shellcheck");
+  machine.set(
+    "installed",
+    "tgt",
+    "chromium",
+    "zsh",
+    "fish",
+    "ansible-core",
+    "prometheus",
+    "shellcheck",
+    "pyflakes3",
+    "mypy",
+  );
   machine.set("breaks");
   setBench(0, "holds   ratio");
   setReport("unit", 0, "passed", "passed", "skipped");

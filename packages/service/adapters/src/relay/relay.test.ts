@@ -6,9 +6,10 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { HostProgram, canRun } from "../host-programs/host-program.ts";
 import { commandShell } from "../system/command-shell.ts";
-import { RelayEnd, canRelay } from "./relay-end.ts";
 import { Relay } from "./relay.ts";
+import type { RelayAnswer } from "./relay.ts";
 
 const { signal } = new AbortController();
 const [source, target] = [
@@ -43,7 +44,10 @@ async function relayed(maxRateBps?: number) {
 
 /** Starts both ends with a network between them that may change what the sender has sent. */
 async function endsWith(senderSecret: string, change: (data: Buffer) => Buffer) {
-  const [sender, receiver] = [new RelayEnd(source, []), new RelayEnd(target, [])];
+  const [sender, receiver] = [
+    new HostProgram<RelayAnswer>(source, { name: "relay" }),
+    new HostProgram(target, { name: "relay" }),
+  ];
   onTestFinished(async () => void (await Promise.all([sender.close(), receiver.close()])));
   const received: Buffer[] = [];
   const port = await listen((socket) => echo(socket.on("data", (data: Buffer) => received.push(data))));
@@ -124,7 +128,10 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
 
   test("says why a host cannot run it", async () => {
     const withoutPython = commandShell("h1", ["sh", "-c", "echo 'python3: not found' >&2; exit 127"]);
-    expect([await canRelay(commandShell("h1", []), signal), await canRelay(withoutPython, signal)]).toEqual([
+    expect([
+      await canRun("relay", commandShell("h1", []), signal),
+      await canRun("relay", withoutPython, signal),
+    ]).toEqual([
       { known: true, value: true },
       { known: false, why: "python3: not found" },
     ]);

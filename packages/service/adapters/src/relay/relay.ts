@@ -11,9 +11,20 @@ import { randomBytes } from "node:crypto";
 import { relayChunkBytes } from "@trunkline/migration";
 import type { TrunklineError } from "@trunkline/model";
 import type { TransferBounds, TransferOptions, TransferProgress } from "@trunkline/ports";
+import { HostProgram } from "../host-programs/host-program.ts";
+import type { ProgramHost } from "../host-programs/host-program.ts";
 import { systemClock } from "../system/system-clock.ts";
-import { RelayEnd } from "./relay-end.ts";
-import type { LanePorts, RelayAnswer, RelayHost } from "./relay-end.ts";
+
+interface LanePorts {
+  readonly memory?: number;
+  readonly disks?: number;
+}
+
+export interface RelayAnswer {
+  readonly ports: LanePorts;
+  /** Bytes on the wire. */
+  readonly sentBytes: Readonly<Record<keyof LanePorts, number>>;
+}
 
 type RelayOptions = Pick<TransferOptions, "vmName" | "maxRateBps" | "linkBps" | "disks">;
 
@@ -25,8 +36,8 @@ const connectMs = 20_000;
 export class Relay {
   /** Set if an end has stopped by itself. */
   failure: TrunklineError | undefined;
-  readonly #sender: RelayEnd;
-  readonly #receiver: RelayEnd;
+  readonly #sender: HostProgram<RelayAnswer>;
+  readonly #receiver: HostProgram<RelayAnswer>;
   readonly #options: RelayOptions;
   #maxRateBps: number | undefined;
   #isEnding = false;
@@ -34,11 +45,11 @@ export class Relay {
   #sent: RelayAnswer["sentBytes"] = { memory: 0, disks: 0 };
 
   /** Starts both ends, so that they are ready when the target's QEMU is. */
-  constructor(source: RelayHost, target: RelayHost, options: RelayOptions) {
+  constructor(source: ProgramHost, target: ProgramHost, options: RelayOptions) {
     this.#options = options;
     this.#maxRateBps = options.maxRateBps;
-    this.#sender = new RelayEnd(source, ["send", options.vmName]);
-    this.#receiver = new RelayEnd(target, ["receive", options.vmName]);
+    this.#sender = new HostProgram(source, { name: "relay", label: ["send", options.vmName] });
+    this.#receiver = new HostProgram(target, { name: "relay", label: ["receive", options.vmName] });
     void Promise.race([this.#sender.ended, this.#receiver.ended]).then((failure) => {
       if (this.isOpen) this.failure = failure;
       void this.close();

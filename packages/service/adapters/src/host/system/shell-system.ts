@@ -3,7 +3,7 @@ import type { Known } from "@trunkline/migration";
 import type { Version } from "@trunkline/model";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
-import { canRelay } from "../../relay/relay-end.ts";
+import { canRun } from "../../host-programs/host-program.ts";
 import {
   askShell,
   bootIdCommand,
@@ -36,7 +36,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   gnuTls: async (pid, signal) => await gnuTlsOf(shell, pid, signal),
   armProcessor: async (signal) =>
     await askShell(shell, ["cat", "/proc/cpuinfo"], signal, ({ stdout }) => armProcessorIn(stdout)),
-  canRelay: async (signal) => await canRelay(shell, signal),
+  canRelay: async (signal) => await canRun("relay", shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
 });

@@ -1,9 +1,13 @@
 """One end of a relay, which compresses the connections of one migration. See relay.ts.
 
-Each line of standard input is a request in JSON, and gets one line as its answer. The program needs Python 3.6 and the
-libzstd that QEMU uses. It needs no privileges, writes no files, and ends with its input.
+The program needs the libzstd that QEMU uses, and no privileges.
 """
-import ctypes, hmac, json, os, select, signal, socket, struct, sys, threading, time, zlib
+import ctypes, hmac, os, select, socket, struct, threading, time, zlib
+from typing import Callable, Dict, List, Sequence, Tuple
+
+from runtime import Message, fail, serve, start
+
+Socket = socket.socket
 
 LOOPBACK = "127.0.0.1"
 LANES = ["test", "memory", "disks"]
@@ -13,66 +17,16 @@ MOST_CHUNK_BYTES = 1 << 20
 MOST_FRAME_BYTES = 2 * MOST_CHUNK_BYTES
 MOST_CONNECTIONS = 256
 HANDSHAKE_S = 10
-# A relay that hangs during the switch-over pauses the guest for this long.
-HANG_S = 10
-# Longest time without a request. libvirt cancels the migration of a silent client after half of this time.
-ORPHAN_S = 60
 # Levels of zstd, fastest first. The level is chosen again after each section of the stream.
 LEVELS = [-5, -1, 1, 3]
 SECTION_BYTES = 16 << 20
 # Unused rate may be made up for this long. QEMU's own limit allows bursts of the same length.
 BURST_S = 0.1
 
-settings = {}
+settings: Message = {}
 sent_bytes = {lane: 0 for lane in LANES}
-last_request = time.monotonic()
 due = 0.0
 lock = threading.Lock()
-
-
-def answer(**fields):
-    os.write(1, b"\ntrunkline-relay " + json.dumps(fields).encode() + b"\n")
-
-
-def fail(why):
-    try:
-        os.write(2, "{}\n".format(why).encode())
-    finally:
-        os._exit(1)
-
-
-def start(work, *arguments):
-    def run():
-        try:
-            work(*arguments)
-        except Exception as error:
-            fail(error)
-
-    thread = threading.Thread(target=run, daemon=True)
-    thread.start()
-    return thread
-
-
-def start_watchdog():
-    """Lets the kernel kill this process if it hangs or is stopped. QEMU would wait for it forever, with a paused guest."""
-    librt, timer = ctypes.CDLL("librt.so.1"), ctypes.c_void_p()
-    event = struct.pack("Pii", 0, signal.SIGKILL, 0).ljust(64, b"\0")  # sigevent(3type), with SIGEV_SIGNAL
-    if librt.timer_create(time.CLOCK_MONOTONIC, event, ctypes.byref(timer)) != 0:
-        fail("the watchdog cannot be created")
-
-    def postpone():
-        if librt.timer_settime(timer, 0, struct.pack("4l", 0, 0, HANG_S, 0), None) != 0:
-            fail("the watchdog cannot be set")
-
-    def watch():
-        while time.monotonic() - last_request < ORPHAN_S:
-            postpone()
-            time.sleep(0.5)
-        fail("the controller is silent")
-
-    postpone()
-    start(watch)
-
 
 zstd = ctypes.CDLL("libzstd.so.1")
 zstd.ZSTD_createCCtx.restype = zstd.ZSTD_createDCtx.restype = ctypes.c_void_p
@@ -85,12 +39,12 @@ class Buffer(ctypes.Structure):
 
     _fields_ = [("address", ctypes.c_void_p), ("size", ctypes.c_size_t), ("position", ctypes.c_size_t)]
 
-    def __init__(self, size):
+    def __init__(self, size: int) -> None:
         self.view = memoryview(bytearray(size))
         super().__init__(ctypes.addressof(ctypes.c_char.from_buffer(self.view)), size, 0)
 
 
-def processor_times():
+def processor_times() -> List[int]:
     """Returns how long this thread has run, and how long it has waited for a processor."""
     try:
         with open("/proc/thread-self/schedstat") as file:
@@ -102,21 +56,21 @@ def processor_times():
 class Section:
     """Compresses harder while the link is the bottleneck, and less if it is not or if processors are scarce."""
 
-    def __init__(self, step):
+    def __init__(self, step: int) -> None:
         self.step, self.times = step, processor_times()
         self.plain_bytes = self.wire_bytes = self.delayed_bytes = 0
 
-    def next(self):
+    def next(self) -> "Section":
         ran, waited = (now - before for now, before in zip(processor_times(), self.times))
         delayed = self.delayed_bytes / self.wire_bytes
         change = -1 if waited > 2 * ran or delayed < 0.1 else 1 if delayed > 0.5 else 0
         return Section(min(max(self.step + change, 0), len(LEVELS) - 1))
 
 
-def keep_rate(lane, size):
+def keep_rate(lane: str, size: int) -> bool:
     """Waits until the rate limit allows this many bytes. Returns True if it had to wait."""
     global due
-    rate = settings.get(lane + "Bps")
+    rate: float = settings.get(lane + "Bps") or 0
     with lock:
         sent_bytes[lane] += size
         if not rate:
@@ -129,7 +83,7 @@ def keep_rate(lane, size):
     return pause > 0
 
 
-def compress(qemu, peer, lane):
+def compress(qemu: Socket, peer: Socket, lane: str) -> None:
     """Each read becomes one frame, so that no byte waits for a later one."""
     context = ctypes.c_void_p(zstd.ZSTD_createCCtx())
     plain, frame = Buffer(min(settings["chunkBytes"], MOST_CHUNK_BYTES)), Buffer(MOST_FRAME_BYTES)
@@ -156,7 +110,7 @@ def compress(qemu, peer, lane):
             section = section.next()
 
 
-def fill(connection, view):
+def fill(connection: Socket, view: memoryview) -> None:
     while len(view) > 0:
         size = connection.recv_into(view, len(view), socket.MSG_WAITALL)
         if size == 0:
@@ -164,13 +118,13 @@ def fill(connection, view):
         view = view[size:]
 
 
-def read(connection, size):
+def read(connection: Socket, size: int) -> bytes:
     data = bytearray(size)
     fill(connection, memoryview(data))
     return bytes(data)
 
 
-def decompress(qemu, peer, _lane):
+def decompress(qemu: Socket, peer: Socket, _lane: str) -> None:
     """QEMU gets no byte of a frame before its checksum is verified."""
     context, checksum = ctypes.c_void_p(zstd.ZSTD_createDCtx()), 0
     plain, frame = Buffer(MOST_CHUNK_BYTES + 1), Buffer(MOST_FRAME_BYTES)
@@ -192,10 +146,10 @@ def decompress(qemu, peer, _lane):
         qemu.sendall(plain.view[: plain.position])
 
 
-def carry(qemu, peer, lane):
+def carry(qemu: Socket, peer: Socket, lane: str) -> None:
     """Carries both directions. A broken connection breaks its counterpart, so that QEMU sees what it would see directly."""
 
-    def run(direction):
+    def run(direction: Callable[[Socket, Socket, str], None]) -> None:
         try:
             direction(qemu, peer, lane)
         except OSError:
@@ -215,7 +169,7 @@ def carry(qemu, peer, lane):
     other.join()
 
 
-def listen(address, port, handle, options=()):
+def listen(address: str, port: int, handle: Callable[[Socket], None], options: Sequence[Tuple[int, int, int]] = ()) -> int:
     family, kind, _, _, place = socket.getaddrinfo(address, port, type=socket.SOCK_STREAM)[0]
     server, slots = socket.socket(family, kind), threading.Semaphore(MOST_CONNECTIONS)
     for option in ((socket.SOL_SOCKET, socket.SO_REUSEADDR, 1), *options):
@@ -223,7 +177,7 @@ def listen(address, port, handle, options=()):
     server.bind(place)
     server.listen()
 
-    def serve(connection):
+    def serve_one(connection: Socket) -> None:
         try:
             with connection:
                 handle(connection)
@@ -231,25 +185,25 @@ def listen(address, port, handle, options=()):
             pass
         slots.release()
 
-    def accept():
+    def accept() -> None:
         while slots.acquire():
-            start(serve, server.accept()[0])
+            start(serve_one, server.accept()[0])
 
     start(accept)
-    return server.getsockname()[1]
+    return int(server.getsockname()[1])
 
 
-def proof(role, challenges):
+def proof(role: bytes, challenges: bytes) -> bytes:
     return hmac.new(settings["secret"].encode(), role + challenges, "sha256").digest()
 
 
-def expect_proof(peer, role, challenges):
+def expect_proof(peer: Socket, role: bytes, challenges: bytes) -> None:
     if not hmac.compare_digest(read(peer, 32), proof(role, challenges)):
         raise ConnectionError("the other end does not belong to this migration")
 
 
-def receive(address, port, qemuPorts):
-    def handle(peer):
+def receive(address: str, port: int, qemuPorts: Dict[str, int]) -> None:
+    def handle(peer: Socket) -> None:
         peer.settimeout(HANDSHAKE_S)
         challenges = os.urandom(16)
         peer.sendall(challenges)
@@ -264,8 +218,8 @@ def receive(address, port, qemuPorts):
     listen(address, port, handle)
 
 
-def send(address, port, connections):
-    def connect(lane):
+def send(address: str, port: int, connections: Dict[str, int]) -> Dict[str, int]:
+    def connect(lane: str) -> Socket:
         peer = socket.create_connection((address, port), HANDSHAKE_S)
         own = os.urandom(16) + bytes([LANES.index(lane)])
         challenges = read(peer, 16) + own
@@ -273,10 +227,10 @@ def send(address, port, connections):
         expect_proof(peer, b"receiver", challenges)
         return peer
 
-    def offer(lane):
+    def offer(lane: str) -> int:
         expected = threading.Semaphore(connections[lane])
 
-        def handle(qemu):
+        def handle(qemu: Socket) -> None:
             if expected.acquire(blocking=False):
                 with connect(lane) as peer:
                     carry(qemu, peer, lane)
@@ -290,11 +244,11 @@ def send(address, port, connections):
     return {lane: offer(lane) for lane in connections}
 
 
-start_watchdog()
-for line in sys.stdin.buffer:
-    request, last_request = json.loads(line), time.monotonic()
+def answer(request: Message) -> Message:
     settings.update(request.get("settings", {}))
     if "receive" in request:
         receive(**request["receive"])
-    answer(ports=send(**request["send"]) if "send" in request else {}, sentBytes=sent_bytes)
-os._exit(0)
+    return {"ports": send(**request["send"]) if "send" in request else {}, "sentBytes": dict(sent_bytes)}
+
+
+serve(answer)

@@ -1,0 +1,8 @@
+import { readFileSync } from "node:fs";
+
+const sourceOf = (name: string): string =>
+  readFileSync(new URL(`../../src/host-programs/${name}.py`, import.meta.url), "utf8");
+
+/** Releases contain the texts themselves (tools/release/program.ts). */
+export const runtimeSource = sourceOf("runtime");
+export const programSources = { relay: sourceOf("relay") };
