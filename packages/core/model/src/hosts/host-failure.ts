@@ -47,7 +47,14 @@ export interface LastSeenVm extends VmSummary {
   /** The VM ran on this host when the host fell silent, and then appeared on another one. It may run on both. */
   readonly earlierHost?: HostName | undefined;
   /** Somebody has paused a second copy while the first was active. It does not replace the first if that is lost. */
-  readonly secondCopy?: { readonly host: HostName; readonly firstHost: HostName } | undefined;
+  readonly secondCopy?:
+    | {
+        readonly host: HostName;
+        readonly firstHost: HostName;
+        /** Since when the first copy is shut down or saved on a host that still answers. */
+        readonly stoppedAt?: string | undefined;
+      }
+    | undefined;
   /** The VM ran twice, and Trunkline ended the stale copy on this host. */
   readonly endedCopy?: { readonly host: HostName; readonly at: string } | undefined;
 }

@@ -1,7 +1,7 @@
 /** Determines where each VM was last observed, whether it ran, and why it has stopped. Pure. */
 import { grouped, vmSummaryOf } from "@trunkline/model";
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { afterStop, isStartingUp, ran, stoppedBy } from "./stops.ts";
+import { afterStop, isStartingUp, msBetween, ran, stopLimits, stoppedBy } from "./stops.ts";
 import type { HeardEnd } from "./stops.ts";
 
 export interface SeenBefore {
@@ -116,16 +116,25 @@ export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }:
     const [first, second] = [copies.find(({ power }) => power === "running"), copies.find(isPaused)];
     if (first !== undefined && second !== undefined) {
       const secondCopy = { host: second.host, firstHost: first.host };
-      return known?.host === second.host && known.firstHost === first.host ? [] : [{ ...record, secondCopy }];
+      return known?.host === second.host && known.firstHost === first.host && known.stoppedAt === undefined
+        ? []
+        : [{ ...record, secondCopy }];
     }
     if (known === undefined) return [];
     const isGone =
       hosts.some(({ name, reach }) => name === known.host && reach.kind === "up") &&
       !copies.some((copy) => copy.host === known.host && isPaused(copy));
-    const isChosen = copies.some(
-      ({ host, reason }) => host === known.firstHost && (reason === "destroyed" || reason === "shutdown"),
-    );
-    return isGone || isChosen ? [{ ...record, secondCopy: undefined }] : [];
+    const home = copies.find(({ host }) => host === known.firstHost);
+    // The stop may be the beginning of its host's shutdown.
+    const isOrderly = home?.reason === "shutdown" || home?.reason === "saved";
+    const stoppedAt = isOrderly ? (known.stoppedAt ?? home.observedAt) : undefined;
+    const isBusy = vms.some((vm) => vm.host === known.firstHost && ran(vm));
+    const hasStayedUp =
+      home !== undefined &&
+      stoppedAt !== undefined &&
+      msBetween(stoppedAt, home.observedAt) >= (isBusy ? stopLimits.busyHostMs : stopLimits.emptyHostMs);
+    if (isGone || home?.reason === "destroyed" || hasStayedUp) return [{ ...record, secondCopy: undefined }];
+    return stoppedAt === known.stoppedAt ? [] : [{ ...record, secondCopy: { ...known, stoppedAt } }];
   });
 }
 

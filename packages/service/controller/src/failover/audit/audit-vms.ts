@@ -84,7 +84,10 @@ function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly Do
     const record = records.find(({ id }) => id === vm);
     const recorded = record?.earlierHost ?? record?.host;
     const pausedOn = active.flatMap(({ host, power }) => (power === "paused" ? [host] : []));
-    return [{ vm, name: first.name, hosts, pausedOn, firstHost: hosts.find((host) => host === recorded) }];
+    // While the first copy migrates, the record may follow the second one.
+    const mayHaveLeft = active.some(({ host, reason }) => host !== recorded && reason === "migrated");
+    const firstHost = mayHaveLeft ? undefined : hosts.find((host) => host === recorded);
+    return [{ vm, name: first.name, hosts, pausedOn, firstHost }];
   });
 }
 
@@ -115,7 +118,12 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     // Both copies of a migration are paused during its switchover.
     const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
     const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
-    const isAwaited = waiting.has(vm) || (reach.kind === "up" && returning.has(host) && !moving.has(vm));
+    // A boot erases libvirt's reason.
+    const isShutDown = (copy: VmObservation): boolean =>
+      copy.id === vm && copy.host === host && copy.reason === "shutdown";
+    const isBack = reach.kind === "up" && returning.has(host) && !moving.has(vm);
+    const isAwaited = waiting.has(vm) || (isBack && !snapshot.vms.some(isShutDown));
+    if (secondCopy?.stoppedAt !== undefined && reach.kind === "up" && !returning.has(host)) return [];
     // The record follows the paused copy when the host of the first one fails.
     const found: Pick<DownVm, "cause" | "since"> | undefined =
       second?.host === record.host
