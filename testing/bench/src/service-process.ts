@@ -143,6 +143,13 @@ export class ServiceProcess {
     return items.flatMap(({ event }) => (event === null ? [] : [event.kind]));
   }
 
+  /** Returns the time between two events of the journal. */
+  async msBetween(id: MoveId, first: string, second: string): Promise<number> {
+    const { items } = await this.#client.call("moves.transitions", { params: { id } }, callOptions());
+    const atMs = (kind: string): number => Date.parse(items.find(({ event }) => event?.kind === kind)?.at ?? "");
+    return atMs(second) - atMs(first);
+  }
+
   phaseOf(id: MoveId): string | undefined {
     return this.#phases.get(id);
   }

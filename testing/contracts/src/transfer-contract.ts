@@ -32,6 +32,8 @@ export const transferContract: readonly ContractClause[] = [
         await transfer.perform(never);
         demandEqual(await stateOn(harness, source), "paused/migration job migration-out", "the source after Perform");
         demandEqual(await stateOn(harness, target), "paused/migration job migration-in", "the target after Perform");
+        await transfer.permit(never);
+        await transfer.permit(never);
         await transfer.finish(never);
         demandEqual(await stateOn(harness, target), "running/migrated job none", "the target after Finish");
         demandEqual(await stateOn(harness, source), "paused/migration job migration-out", "the source after Finish");

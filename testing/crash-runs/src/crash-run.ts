@@ -4,6 +4,7 @@
  * faults are repaired, and the records are compared with the cluster.
  * Invariants:
  * - `runs-twice`, `stale-memory`, `lost`, `wrong-disk`: checked by the simulator for every VM at every instant.
+ * - `no-permit`: Finish was sent without the permit, whose requests and answers are lost, delayed and repeated.
  * - `unsettled`: a move or a batch is unfinished although every host responds.
  * - `untrue`: the record of a VM's last move names a host that does not run the VM.
  * - `started-twice`: a move started more often than recorded, or more than once.
@@ -76,7 +77,9 @@ class Run {
     this.#random = new SeededRandom(seed);
     const spec =
       fixedCase === undefined ? withOtherBridge(seed, withSpecialVms(seed, scenario(seed))) : fixedCluster(fixedCase);
-    this.#cluster = new SimulatedCluster({ ...spec, seed, clock: this.#clock });
+    // The sources of odd seeds have no guard.
+    const hosts = spec.hosts.map((host) => ({ ...host, hasPython: seed % 2 === 0 }));
+    this.#cluster = new SimulatedCluster({ ...spec, hosts, seed, clock: this.#clock });
     this.#killPoints = fixedCase?.killPoints ?? drawKillPoints(this.#random);
     if (fixedCase === undefined) {
       this.#batch = drawBatch(seed, this.#cluster);
@@ -321,6 +324,7 @@ class Run {
       if (call.process === process.name) watch.call(call.name, call.when);
       if (this.#fixedCase !== undefined) return this.#injectFault(this.#fixedCase.injectedFault, call);
       if (this.#clock.nowMs() > limits.simulatedFaultsMs) return undefined;
+      if (call.name === "permit") return permitFaults[this.#random.below(4 * permitFaults.length)];
       return this.#random.next() < lostAnswerRatio ? "lose" : undefined;
     };
     hooks.onEvent = () =>
@@ -471,6 +475,15 @@ const fixedSpec = ({ driver, injectedFault, renames }: FixedCase): Spec => ({
 });
 
 const cancelledWithinMs = 14_000;
+
+/** The guard waits for 3 s, so it cancels before, while and after a delayed request arrives. */
+const permitFaults: readonly CallFault[] = [
+  "lose",
+  "repeat",
+  { delayMs: 1_600 },
+  { delayMs: 2_990 },
+  { delayMs: 5_000 },
+];
 
 const lostAnswerRatio = 0.01;
 const lostEventRatio = 0.05;

@@ -18,6 +18,7 @@ export const callsThatAct = [
   "prepare",
   "perform",
   "perform-peer-to-peer",
+  "permit",
   "finish",
   "confirm",
   "finish-cancelled",

@@ -89,6 +89,20 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     await expectRunsOnceOn(lab, target, vm);
   }
 
+  async function killedAfterPerform(before?: () => Promise<void>): Promise<JournalMove> {
+    const held: { command?: RunningCommand } = {};
+    const trap = await setTrap(lab, source, "suspended", () => held.command?.signal("SIGSTOP"));
+    // The limit gives the test time before the guard acts.
+    held.command = migrate("--max-downtime", "20s");
+    await trap.sprung;
+    await until(async () => await hasSentAll(lab, source, vm));
+    await before?.();
+    await held.command.killed();
+    await trap.disarm();
+    await until(async () => (await stateOn(lab, target, vm)) === "none");
+    return await newestMove();
+  }
+
   const reportIn = ({ json }: Ended): MoveReport => json as MoveReport;
 
   const kill = (pid: number | undefined): void => {
@@ -119,17 +133,20 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     expect(await clientProcesses(lab)).toEqual([]);
   });
 
-  test("row 31: the command is killed after Perform, before Finish", async () => {
-    const held: { command?: RunningCommand } = {};
-    const trap = await setTrap(lab, source, "suspended", () => held.command?.signal("SIGSTOP"));
-    held.command = migrate();
-    await trap.sprung;
-    await until(async () => await hasSentAll(lab, source, vm));
-    await held.command.killed();
-    await trap.disarm();
-    await until(async () => (await stateOn(lab, target, vm)) === "none");
+  test("row 31: the command is killed after Perform, and the guard resumes the guest", async () => {
+    const broken = await killedAfterPerform();
+    await until(async () => (await stateOn(lab, source, vm)).startsWith("running"));
+    await moveAfter(broken);
+    expect(await shown(broken)).toMatchObject({ state: { phase: "failed", runsOn: "source" } });
+  });
+
+  test("row 31: if the guard is killed too, each command names the paused guest", async () => {
+    const broken = await killedAfterPerform(async () => (await lab.programPids(source, vm, "guard")).forEach(kill));
     expect(await stateOn(lab, source, vm)).toBe(pausedForTheSwitch);
-    const broken = await newestMove();
+    for (const words of [["status"], ["vm", "list"]])
+      expect((await trunkline(...words).ended).stderr).toMatch(
+        new RegExp(`${vm} is paused on ${source} .*trunkline migrate ${vm} --to ${target}`),
+      );
     await moveAfter(broken);
     expect(await shown(broken)).toMatchObject({ state: { phase: "failed", runsOn: "source" } });
   });
@@ -177,7 +194,7 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     const ended = await command.ended;
     await trap.disarm();
     console.info(reportIn(ended).measured?.phases);
-    expect(ended.json).toMatchObject({ outcome: "cancelled", runsOn: source, failure: { code: "move.stalled" } });
+    expect(ended.json).toMatchObject({ outcome: "failed", runsOn: source, failure: { code: "move.pause-limit" } });
     await expectRunsOnceOn(lab, source, vm);
   });
 

@@ -32,8 +32,7 @@ async function move(...options: string[]): Promise<MoveReport> {
     "vm1",
     "--to",
     target,
-    "--lab",
-    name,
+    ...(options.includes("--inventory") ? [] : ["--lab", name]),
     "--state",
     state,
     "--json",
@@ -61,17 +60,49 @@ async function leftovers(): Promise<readonly string[]> {
   return found;
 }
 
+/** Hosts without a shell, which can hand frames over only by flows. */
+function withoutShells(): readonly string[] {
+  const inventory = lab.inventory();
+  const file = join(state, "without-shells.yaml");
+  writeFileSync(
+    file,
+    JSON.stringify({ ...inventory, hosts: inventory.hosts.map(({ shell: _shell, ...host }) => host) }),
+  );
+  return ["--inventory", file];
+}
+
 /** Starts a slow migration, and waits until its frame handover is set up. */
 async function slowMove(target: string): Promise<RunningCommand> {
-  const place = ["--lab", name, "--state", state];
+  const place = [...withoutShells(), "--state", state];
   const command = new RunningCommand(["migrate", "vm1", "--to", target, ...place, "--json", "--rate", "20M"]);
   await expect.poll(async () => (await leftovers()).length, { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
   return command;
 }
 
 describe("the frame handover", () => {
-  it("forwards frames to the target without losing a byte, and is removed afterwards", async () => {
-    const report = await move();
+  it("loses no datagram between the taps, also with the relay", async () => {
+    for (const transport of ["plain", "relay"]) {
+      const { measured } = await move("--transport", transport);
+      expect([measured?.packetsLost, (measured?.framesHandedOver ?? 0) > 0]).toEqual([0, true]);
+    }
+    for (const { name: host } of lab.inventory().hosts)
+      await expect.poll(async () => await lab.programPids(host, "vm1"), { timeout: 60_000 }).toEqual([]);
+  });
+
+  it("says in a dry run what hosts lack", async () => {
+    const { vms, hosts } = await lab.status();
+    const target = hosts.find((host) => host.name !== vms[0]?.host)?.name ?? "";
+    const lacksWith = async (...place: readonly string[]): Promise<readonly string[]> => {
+      const words = ["migrate", "vm1", "--to", target, "--dry-run", "--json", "--state", state, ...place];
+      const { checks } = (await new RunningCommand(words).ended).json as MoveReport;
+      return checks.flatMap(({ rule, message }) => (rule === "switch-over" ? message : []));
+    };
+    expect(await lacksWith("--lab", name)).toEqual([]);
+    expect(await lacksWith(...withoutShells())).toEqual([expect.stringMatching(/^nothing limits .* has no shell$/)]);
+  });
+
+  it("uses flows between hosts without a shell, and removes them afterwards", async () => {
+    const report = await move(...withoutShells());
     expect(report.evidence.find((check) => check.rule === "frames-handed-over")).toMatchObject({ severity: "pass" });
     expect(report.measured?.framesHandedOver).toBeGreaterThan(0);
     expect(report.measured?.tcpBytesLost).toBe(0);

@@ -2,6 +2,7 @@
  * Guests under real KVM with vhost-net, in hosts whose processors are emulated. kvm2 has a newer processor than kvm1.
  * web1 checks its memory and its disk all the time. The tests build on each other.
  */
+import { addressOf } from "@trunkline/lab";
 import type { CompleteVm, GuestStatus } from "@trunkline/lab";
 import type { CheckResult, CpuBaseline, MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -10,7 +11,8 @@ import type { Administrator } from "./testing/complete-hosts.fixture.ts";
 
 type Host = "kvm1" | "kvm2";
 
-const web1: CompleteVm = { name: "web1", number: 51, nics: [{ bridge: "br0", vlan: 110, isTagged: true }] };
+const nic = { bridge: "br0", vlan: 110, isTagged: true } as const;
+const web1: CompleteVm = { name: "web1", number: 51, nics: [nic] };
 const firewall: CompleteVm = {
   name: "fw1",
   number: 54,
@@ -58,6 +60,19 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
     expect(report).toMatchObject({ outcome: "completed", runsOn: target });
     [home, migrated] = [target, migrated + 1];
     return report;
+  }
+
+  /** Counts the numbered pings without an answer, at a rate that the guest can answer. */
+  async function lostPings(work: () => Promise<MoveReport>): Promise<number> {
+    await hosts.lab.on(
+      "adm",
+      `ping -i 0.1 ${addressOf(web1, nic)} >/run/pings 2>&1 </dev/null & echo $! >/run/ping.pid`,
+    );
+    const { measured } = await work();
+    expect(measured?.framesHandedOver).toBeGreaterThan(0);
+    const answers = await hosts.lab.on("adm", "sleep 3; kill $(cat /run/ping.pid); cat /run/pings");
+    const numbers = new Set([...answers.matchAll(/bytes from .* icmp_seq=(\d+)/g)].map(([, number]) => Number(number)));
+    return Math.max(...numbers) - Math.min(...numbers) + 1 - numbers.size;
   }
 
   const vhostThreadsOn = async (host: Host): Promise<number> =>
@@ -145,9 +160,11 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
     });
   });
 
-  test(`the guest finds no wrong page or record after ${migrations} migrations`, async () => {
+  test(`the guest loses no packet, and finds no wrong page or record after ${migrations} migrations`, async () => {
     await admin.startController();
-    for (let left = migrations - migrated; left > 0; left -= 1) await migrate();
+    const lost: number[] = [];
+    for (let left = migrations - migrated; left > 0; left -= 1) lost.push(await lostPings(migrate));
+    expect(lost).toEqual(lost.map(() => 0));
     expect(await hosts.lab.on(home, "virsh list --name")).toBe("web1");
     await expectIntact();
   });

@@ -134,7 +134,7 @@ it("refuses a relay with TLS, and leaves neither a process nor a rate limit afte
     source,
     limit,
   ]);
-  for (const host of [source, target]) expect(await lab.relayPids(host, "app1")).toEqual([]);
+  for (const host of [source, target]) expect(await lab.programPids(host, "app1", "relay")).toEqual([]);
 });
 
 it("migrates without a relay if a host has no Python", async () => {

@@ -70,8 +70,12 @@ export type Lab = {
   readonly killLibvirtd: (host: string) => Promise<void>;
   readonly startLibvirtd: (host: string) => Promise<void>;
   readonly qemuPids: (host: string, vm: string) => Promise<readonly number[]>;
-  /** Returns the processes that compress or decompress a migration of the VM. */
-  readonly relayPids: (host: string, vm: string) => Promise<readonly number[]>;
+  /** Returns the processes of a program that Trunkline runs on the host for a migration of the VM. */
+  readonly programPids: (
+    host: string,
+    vm: string,
+    program?: "relay" | "guard" | "hand-over",
+  ) => Promise<readonly number[]>;
   /** Takes down one end of a cable. The other end loses its carrier. */
   readonly linkDown: (device: string, port: string) => Promise<void>;
   readonly linkUp: (device: string, port: string) => Promise<void>;
@@ -146,9 +150,9 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
       const pids = await namespacePids(hostOf(plan, host).node.namespace);
       return pids.filter((pid) => isQemuOf(pid, vm));
     },
-    relayPids: async (host, vm) => {
+    programPids: async (host, vm, program) => {
       const pids = await namespacePids(hostOf(plan, host).node.namespace);
-      return pids.filter((pid) => isRelayOf(pid, vm));
+      return pids.filter((pid) => isProgramOf(pid, vm, program));
     },
     linkDown: (device, port) => link(device, port, "down"),
     linkUp: (device, port) => link(device, port, "up"),
@@ -261,9 +265,9 @@ function isQemuOf(pid: number, vm: string): boolean {
   return words[0]?.includes("qemu-system") === true && name?.split(",").includes(`guest=${vm}`) === true;
 }
 
-function isRelayOf(pid: number, vm: string): boolean {
+function isProgramOf(pid: number, vm: string, program = ""): boolean {
   const words = commandLine(pid);
-  return words[0] === "python3" && words.includes("trunkline-relay") && words.includes(vm);
+  return words[0] === "python3" && words.some((word) => word.startsWith(`trunkline-${program}`)) && words.includes(vm);
 }
 
 function targetOf({ name, target }: VmPlan): SanTargetPlan {

@@ -16,6 +16,8 @@ export const limits = {
 
 /** In milliseconds unless the name says otherwise. Measured with libvirt 9.0 and QEMU 7.2 (docs/contributors/state-machine.md). */
 export const pace = {
+  /** Delay of the second copy of a repeated request. */
+  repeatMs: 2_000,
   /** One-way latency between the controller and a daemon. Each message takes between 50 % and 150 % of it. */
   latencyMs: 0.4,
   questionMs: 1,

@@ -13,12 +13,15 @@ export interface DialOptions {
   readonly ssh?: SshOptions;
   /** Path of a local socket that is already connected to the daemon. Replaces the transport of the URI. */
   readonly socket?: string;
+  /** A stream that is already connected to the daemon. Replaces the transport of the URI. */
+  readonly stream?: Duplex;
 }
 
 const TCP_PORT = 16509;
 
 export async function dial(uri: LibvirtUri, options: DialOptions, signal: AbortSignal): Promise<Duplex> {
   const isReadOnly = options.readOnly ?? false;
+  if (options.stream !== undefined) return options.stream;
   if (options.socket !== undefined) return openSocket({ path: options.socket }, uri.text, signal);
   switch (uri.transport) {
     case "unix":

@@ -229,6 +229,11 @@ export const errorTable = {
       "The migration was cancelled, because no data was copied for two minutes. The VM still runs on its source host.",
     hint: "Check the migration network between the hosts, and the QEMU log of the target in /var/log/libvirt/qemu.",
   },
+  "move.pause-limit": {
+    meaning:
+      "The guest was paused for its switch-over, which made no progress for 3 s. The guard on the source cancelled the migration and resumed the guest.",
+    hint: "Check the target and the migration network. A --max-downtime above 3 s also raises this limit.",
+  },
   "move.too-late": {
     meaning: "The migration or disk move has ended, or has gone too far to be cancelled or changed.",
     hint: "Wait until it ends, then move the VM or the disk back.",

@@ -1,29 +1,28 @@
 /**
- * Forwards frames that reach the source while the guest is paused to its copy on the target, which receives them when
- * it resumes. Clients then need not wait for their retransmission timer (docs/contributors/client-outage.md).
+ * Gives frames that reach the source while the guest is paused to its copy on the target, which receives them when it
+ * resumes. Clients then need not wait for their retransmission timer (docs/contributors/client-outage.md).
  *
  * Duties of an implementation:
- * 1. `prepare` does not affect traffic.
- * 2. `sendToBoth` and `sendToTarget` send one message on an open connection, because each millisecond of delay can lose
- *    frames.
- * 3. There are no loops, and no MAC table learns from the tunnel: only explicit flows send frames into or out of the
- *    tunnel.
- * 4. The flows expire after a limited time, even if this process has died.
+ * 1. No method rejects. The migration is also correct without a hand-over.
+ * 2. `prepare` does not affect traffic. It is called when the target's QEMU has started.
+ * 3. There are no loops, and no MAC table learns from the frames.
+ * 4. The hand-over ends after a limited time, even if this process has died.
  * 5. `remove` removes all changes. It can be called at any time and repeatedly.
- *
- * The migration is also correct without this function, but clients then wait longer.
  */
 export interface FrameHandover {
+  /** True if frames are lost unless `sendToBoth` has resolved before the pause. */
+  readonly needsHold: boolean;
+  /** Returns why the hosts cannot hand frames over. */
+  lack(): Promise<string | undefined>;
   prepare(signal: AbortSignal): Promise<void>;
-  /**
-   * Sends frames to both copies when the source is paused or about to pause. The waiting copy buffers them. Resolves
-   * when the switch has installed the flows, and never rejects. Another call renews the flows. Does nothing without a
-   * tunnel.
-   */
+  /** The guest may be paused within a second. */
+  expectPause(): void;
+  /** The source is paused or, with `needsHold`, about to pause. The waiting copy buffers the frames. */
   sendToBoth(signal: AbortSignal): Promise<void>;
   sendToTarget(): void;
   sendToSource(): void;
-  remove(): Promise<HandoverFigures>;
+  /** @returns a text if the hosts could not hand frames over. */
+  remove(): Promise<HandoverFigures | string>;
 }
 
 export interface HandoverFigures {

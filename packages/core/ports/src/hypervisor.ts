@@ -352,6 +352,11 @@ export interface TransferOptions
     /** During the copy, a write of the guest completes only after the target has stored it. */
     readonly synchronousWrites?: boolean;
   };
+  /**
+   * A guard on the source resumes the guest after a pause of this length without progress, unless `permit` has resolved.
+   * Absent: no guard, and `finish` needs no permit.
+   */
+  readonly pauseLimitMs?: number;
   /** Prepares both hosts so that `startPostCopy` can be called during the copy. */
   readonly mayPostCopy?: boolean;
   /**
@@ -371,11 +376,11 @@ export interface StreamEncryption {
 /**
  * The five phases of one transfer. Only one owner calls them, one after the other.
  *
- * Duties: call `begin`, `prepare`, `perform`, `finish` and `confirm` in this order. After any error, call `unwind`
+ * Duties: call `begin`, `prepare`, `perform`, `permit`, `finish` and `confirm` in this order. After any error, call `unwind`
  * once. `unwind` cancels the transfer and never rejects. It never starts the VM on the target, but can resume it on the
  * source. The decision table handles anything that `unwind` could not clean up. `finish` is the point of no return.
  *
- * Call `startPostCopy` while `perform` is pending. `perform` then resolves when the guest is stopped. `finish` resumes
+ * Call `permit` and then `startPostCopy` while `perform` is pending. `perform` then resolves when the guest is stopped. `finish` resumes
  * the guest on the target and resolves after the last memory page arrived, without a timeout. Do not call `unwind`
  * after that, because it would stop the copy with the newer memory.
  */
@@ -383,6 +388,11 @@ export interface Transfer {
   begin(signal: AbortSignal): Promise<void>;
   prepare(signal: AbortSignal): Promise<void>;
   perform(signal: AbortSignal): Promise<void>;
+  /**
+   * Resolves if the target answers, and the guard will never resume the guest. May be repeated.
+   * @throws move.pause-limit if the guard has cancelled the migration.
+   */
+  permit(signal: AbortSignal): Promise<void>;
   startPostCopy(signal: AbortSignal): Promise<void>;
   finish(signal: AbortSignal): Promise<void>;
   confirm(signal: AbortSignal): Promise<void>;
@@ -394,6 +404,8 @@ export interface Transfer {
   encryption(): { readonly isEncrypted: boolean; readonly why?: string };
   /** Why the memory travels without the requested `transport`. Missing or undefined: it is used. */
   transportProblem?(): string | undefined;
+  /** Why the source has a shell but no guard. Missing or undefined: there is no such problem. */
+  guardProblem?(): string | undefined;
   /** Bytes that a relay has put on the links. Missing or undefined: the hypervisor's figure is right. */
   relayedBytes?(): number | undefined;
   unwind(signal: AbortSignal): Promise<void>;

@@ -41,6 +41,8 @@ export interface ProbeFigures {
   readonly bytesSent: number;
   readonly bytesEchoed: number;
   readonly bytesWrong: number;
+  /** Numbered datagrams without an answer. Undefined: the VM answers none. */
+  readonly packetsLost?: number | undefined;
   /** Reverse-ARP frames, which hosts send for a VM that arrived. */
   readonly announceFrames: number;
   /** Neighbour advertisements that the VM sends for its IPv6 addresses (RFC 4861, 7.2.6). */

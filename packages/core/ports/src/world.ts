@@ -109,7 +109,16 @@ export interface World extends HostPorts, ManagedView {
   copyImage?(source: HostName, target: HostName, order: RelayedImage, signal: AbortSignal): Promise<CopiedImage>;
   /** Measures the speed of `copyImage` with a part of this image. @throws as `copyImage`. */
   timeImageCopy?(source: HostName, path: string, signal: AbortSignal): Promise<PartTimes>;
-  openHandover(source: HostName, target: HostName, vm: VmDescription, move: MoveId): FrameHandover | string;
+  /** Starts the guard of a transfer on trial. @returns why the host cannot run it. @throws host.unreachable. */
+  guardLack?(source: HostName, vmName: string, signal: AbortSignal): Promise<string | undefined>;
+  /** @returns the reason if the hosts cannot hand frames over. */
+  openHandover(
+    source: HostName,
+    target: HostName,
+    vm: VmDescription,
+    move: MoveId,
+    renames?: Renames,
+  ): FrameHandover | string;
   /**
    * Removes the forwarding rules of a crashed controller. Never rejects, because an unreachable switch must not
    * prevent the recovery of a migration.

@@ -95,6 +95,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "move.storage-lost": 409,
   "move.network-lost": 409,
   "move.stalled": 409,
+  "move.pause-limit": 409,
   "move.too-late": 409,
   "move.not-waiting": 409,
   "disk.unknown": 404,

@@ -86,12 +86,22 @@ export function interruptSignal(onFirst: () => void): { readonly signal: AbortSi
     if (process.stderr.isTTY) process.stderr.write("\n");
     onFirst();
     controller.abort(new Error("interrupted"));
-    release();
+    process.off("SIGINT", onInterrupt);
+    process.off("SIGTERM", onInterrupt);
+  };
+  // A closed terminal refuses all output, and its signal may come twice.
+  const onHangUp = (): void => {
+    if (controller.signal.aborted) return;
+    for (const stream of [process.stdout, process.stderr])
+      stream.removeAllListeners("error").on("error", () => undefined);
+    onInterrupt();
   };
   const release = (): void => {
     process.off("SIGINT", onInterrupt);
     process.off("SIGTERM", onInterrupt);
+    process.off("SIGHUP", onHangUp);
   };
+  process.on("SIGHUP", onHangUp);
   process.once("SIGINT", onInterrupt);
   process.once("SIGTERM", onInterrupt);
   return { signal: controller.signal, release };

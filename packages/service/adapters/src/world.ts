@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { TrunklineError, remembered } from "@trunkline/model";
-import type { HostName, Inventory, InventoryHost } from "@trunkline/model";
+import { TrunklineError, messageOf, remembered, renamedNic } from "@trunkline/model";
+import type { HostName, Inventory, InventoryHost, VmDescription } from "@trunkline/model";
 import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
@@ -13,6 +13,7 @@ import { vmLayouts } from "./libvirt/vm-figures.ts";
 import { commandLineSwitch } from "./evpn-switch/command-line-switch.ts";
 import { frrSwitch } from "./frr/frr-switch.ts";
 import { shellPorts } from "./host/shell-ports.ts";
+import type { ProgramHost } from "./host-programs/host-program.ts";
 import { hostNeighbours } from "./lldpd/host-neighbours.ts";
 import { managerConnector } from "./managers/connector.ts";
 import { ManagerFile } from "./managers/manager-file.ts";
@@ -32,6 +33,10 @@ import { shellSoftware } from "./software/shell-software.ts";
 import { DeclaredShells } from "./ssh/declared-shells.ts";
 import { SshConnections } from "./ssh/ssh-connections.ts";
 import { sshShell } from "./ssh/ssh-shell.ts";
+import { chooseHandover } from "./switch-over/choose-handover.ts";
+import { SwitchOverGuard } from "./switch-over/switch-over-guard.ts";
+import { TapHandover } from "./switch-over/tap-handover.ts";
+import type { TapHost } from "./switch-over/tap-handover.ts";
 import { commandShell } from "./system/command-shell.ts";
 import { fabricFile } from "./system/fabric-file.ts";
 import { localMachine } from "./system/local-machine.ts";
@@ -112,12 +117,28 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   const shellOf = (name: HostName): HostShell | undefined => shellFor(find(name));
   const prefixOf = ({ name, shell, uri }: InventoryHost): readonly string[] | undefined =>
     shell === undefined ? ssh.of({ name, uri })?.prefix : shells.prefixOf(name, shell);
+  const programHost = (name: HostName): ProgramHost | undefined => {
+    const prefix = prefixOf(find(name));
+    return prefix && { name, prefix };
+  };
   const startRelay = (source: HostName, target: HostName, options: TransferOptions): Relay | undefined => {
-    const [from, to] = [prefixOf(find(source)), prefixOf(find(target))];
+    const [from, to] = [programHost(source), programHost(target)];
     if (from === undefined || to === undefined) return undefined;
-    const relay = new Relay({ name: source, prefix: from }, { name: target, prefix: to }, options);
+    const relay = new Relay(from, to, options);
     hypervisors.get(source)?.sendsThrough(options.vm, relay);
     return relay;
+  };
+  const startGuard = (source: HostName, vmName: string): SwitchOverGuard | undefined => {
+    const host = programHost(source);
+    return host && new SwitchOverGuard(host, vmName);
+  };
+  const startTaps = (source: HostName, target: HostName, vm: VmDescription): TapHandover | string => {
+    const [from, to] = [source, target].map((name): TapHost | undefined => {
+      const [host, hypervisor] = [programHost(name), hypervisors.get(name)];
+      return host && hypervisor && { ...host, taps: async (signal) => await hypervisor.tapsOf(vm.id, signal) };
+    });
+    if (from === undefined || to === undefined) return `${from === undefined ? source : target} has no shell`;
+    return new TapHandover(from, to, vm.name);
   };
   const accessOf = (name: HostName): HostAccess => ({ shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) });
   const hostEnd = (name: HostName): QueuedHost => ({ host: find(name), links: inventory.links, shell: shellOf(name) });
@@ -171,7 +192,17 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       return hypervisor;
     },
     openTransfer: async (source, target, options, signal) =>
-      await openTransfer(find(source), find(target), options, signal, ssh, () => startRelay(source, target, options)),
+      await openTransfer(find(source), find(target), options, signal, ssh, {
+        relay: () => startRelay(source, target, options),
+        guard: () => startGuard(source, options.vmName),
+      }),
+    guardLack: async (source, vmName, signal) =>
+      await onHost(source, signal, async ({ connection }) => {
+        const guard = startGuard(source, vmName);
+        const lack = await guard?.connect(find(source).uri, connection, signal).then(() => undefined, messageOf);
+        guard?.close();
+        return guard === undefined ? `${source} has no shell` : lack;
+      }),
     moveDefinition: async (source, target, vm, signal) => {
       await betweenHosts(source, target, signal, async (from, to) => await moveDefinition(from, to, vm, signal));
     },
@@ -189,7 +220,13 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     },
     timeImageCopy: async (source, path, signal) =>
       await onHost(source, signal, async (from) => await timeImageCopy(from, path, signal)),
-    openHandover: (source, target, vm, move) => openFrameHandover(find(source), find(target), vm, move),
+    openHandover: (source, target, vm, move, renames) => {
+      if (vm.nics.length === 0) return "the VM has no NIC";
+      const flows = vm.nics.some((nic) => renamedNic(nic, renames) !== nic)
+        ? "the VM gets another bridge or network"
+        : openFrameHandover(find(source), find(target), vm, move);
+      return chooseHandover(startTaps(source, target, vm), flows);
+    },
     clearHandover: async (source, target, move) => {
       await clearFrameHandover([find(source), find(target)], move);
     },

@@ -34,3 +34,4 @@ export { linkHistory } from "./traffic/link-history.ts";
 export { bytesPerSampleAt } from "./traffic/sample-host.ts";
 export { testHostsOnce } from "./readiness/test-hosts.ts";
 export type { LabelledReadiness } from "./readiness/test-hosts.ts";
+export { pausedGuests } from "./moves/paused-guests.ts";

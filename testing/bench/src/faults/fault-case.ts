@@ -19,8 +19,8 @@ export interface CaseResult {
   /** Hosts with a guest that made progress at the end. */
   readonly copies: readonly string[];
   readonly leftOver: number;
-  /** Ends of a relay that still ran half a minute after the migration. */
-  readonly relaysLeft: number;
+  /** Trunkline's programs on the hosts that still ran half a minute after the migration. */
+  readonly programsLeft: number;
   readonly mayBeLost: boolean;
   /**
    * Records that were on stable storage before the fault and are missing or damaged, and memory pages with wrong
@@ -80,7 +80,7 @@ async function attempt(context: CaseContext, fault: Fault, phase: Phase): Promis
   const id = await service.request(vm, target, { ...spec, transport, ...(context.disk && { copyStorage: "full" }) });
   const relayPids = new Map<string, readonly number[]>();
   const hasRelay = async (): Promise<boolean> => {
-    for (const host of [source, target]) relayPids.set(host, await lab.relayPids(host, vm));
+    for (const host of [source, target]) relayPids.set(host, await lab.programPids(host, vm, "relay"));
     return [...relayPids.values()].every((pids) => pids.length > 0) || (await service.move(id)).report !== null;
   };
   if (relayFaults.some((one) => one === fault)) await until(hasRelay, "the relay runs", signal);
@@ -109,9 +109,12 @@ async function missed({ service, signal }: CaseContext, id: InjectedFault["id"])
   return undefined;
 }
 
-async function relaysLeftOf({ lab, vm, signal }: CaseContext, hosts: readonly string[]): Promise<number> {
+export async function programsLeftOf(
+  { lab, vm, signal }: Pick<CaseContext, "lab" | "vm" | "signal">,
+  hosts: readonly string[],
+): Promise<number> {
   for (let seconds = 0; ; seconds += 1) {
-    const { length } = (await Promise.all(hosts.map(async (host) => await lab.relayPids(host, vm)))).flat();
+    const { length } = (await Promise.all(hosts.map(async (host) => await lab.programPids(host, vm)))).flat();
     if (length === 0 || seconds >= 30) return length;
     await pause(1_000, undefined, { signal });
   }
@@ -136,7 +139,7 @@ async function afterwards(
   const isImageDamaged = copies[0] !== undefined && (await context.disk?.isIntactOn(copies[0])) === false;
   return {
     copiesDisk: context.disk !== undefined,
-    relaysLeft: await relaysLeftOf(context, hosts),
+    programsLeft: await programsLeftOf(context, hosts),
     outcome,
     runsOn,
     copies,
@@ -185,7 +188,7 @@ async function settled(context: CaseContext, id: InjectedFault["id"]): Promise<N
 export async function sourceAndTarget({
   lab,
   vm,
-}: CaseContext): Promise<{ readonly source: string; readonly target: string }> {
+}: Pick<CaseContext, "lab" | "vm">): Promise<{ readonly source: string; readonly target: string }> {
   const { vms, hosts } = await lab.status();
   const source = vms.find(({ name, state }) => name === vm && state === "running")?.host;
   const target = hosts.find(({ name }) => name !== source)?.name;

@@ -4,13 +4,15 @@
  * Kills each participant of a migration in each of its phases, on lab hosts with a running service. Checks the number
  * of running copies of the VM, the service's record of the migration, and the data of the guest. Without `--release`,
  * zstd runs on Debian testing, and the relay on Debian 13.
+ *
+ * Without `--transport`, the faults of the guest's pause follow in a second lab. `--only pause` selects all of them.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Lab } from "@trunkline/lab";
 import { TrunklineError } from "@trunkline/model";
-import { withLab } from "../bench-lab.ts";
+import { withLab, withTopology } from "../bench-lab.ts";
 import { atMost } from "../bench-result.ts";
 import type { Bar, BenchOptions, BenchResult } from "../bench-result.ts";
 import { runCommand } from "../command.ts";
@@ -19,6 +21,9 @@ import { until } from "../split-brain/command.ts";
 import { tableOf } from "../table.ts";
 import { LocalDisk } from "../transfer/local-disk.ts";
 import { withHosts } from "../transfer/test-bed.ts";
+import { withAdministrator } from "../transfer/topology.ts";
+import { nameOf, pauseCases } from "./pause-faults.ts";
+import { runPauseCases } from "./pause-run.ts";
 import { runCase, sourceAndTarget } from "./fault-case.ts";
 import type { CaseResult, CaseContext } from "./fault-case.ts";
 import { faults, phases, relayFaults } from "./faults.ts";
@@ -27,6 +32,22 @@ import type { Fault, Phase } from "./faults.ts";
 export const description = "result of a migration when a participant crashes, for all participants and phases";
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
+  const { only, release } = options.args;
+  const words = only?.split(",") ?? (options.quick || transportOf(options.args) !== "plain" ? [] : ["pause"]);
+  const pauses = pauseCases.filter((one) => words.some((word) => [nameOf(one), one.fault, "pause"].includes(word)));
+  const parts = only !== undefined && pauses.length > 0 ? [] : [await runWithService(options)];
+  if (pauses.length > 0)
+    parts.push(
+      await withTopology(options, withAdministrator(release), async (lab) => await runPauseCases(lab, pauses, options)),
+    );
+  return {
+    figures: Object.fromEntries(parts.flatMap(({ figures }) => Object.entries(figures))),
+    bars: parts.flatMap(({ bars }) => bars),
+    table: parts.map(({ table }) => table).join("\n\n"),
+  };
+}
+
+async function runWithService(options: BenchOptions): Promise<BenchResult> {
   const wanted = selectedCases(options);
   const work = async (lab: Lab): Promise<BenchResult> => {
     const state = mkdtempSync(join(tmpdir(), "tl-faults-"));
@@ -147,8 +168,8 @@ function barsOf(cells: readonly CaseResult[], missed: readonly FaultCase[]): rea
       0,
     ),
     atMost(
-      "ends of relays that were left behind",
-      sum(({ relaysLeft }) => relaysLeft),
+      "programs that were left on the hosts",
+      sum(({ programsLeft }) => programsLeft),
       "processes",
       0,
     ),

@@ -70,6 +70,7 @@ export class ShareClock {
             await transfer.perform(until);
             this.#mark("performed");
           },
+          permit: async (until) => await transfer.permit(until),
           startPostCopy: async (until) => await transfer.startPostCopy(until),
           finish: async (until) => {
             this.#mark("finishing");

@@ -12,6 +12,7 @@ export interface Running {
   readonly ended: Promise<Ended>;
   /** Resolves with true when the program has printed the text, and with false when it ended before. */
   readonly says: (words: RegExp) => Promise<boolean>;
+  readonly signal: (kind: NodeJS.Signals) => void;
   readonly kill: () => Promise<void>;
 }
 
@@ -43,6 +44,7 @@ export function start(command: readonly string[], signal: AbortSignal): Running 
       }
       return true;
     },
+    signal: (kind) => void child.kill(kind),
     kill: async () => {
       child.kill("SIGKILL");
       await ended;

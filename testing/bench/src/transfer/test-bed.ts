@@ -37,6 +37,7 @@ export interface Timed {
   readonly stdout: string;
   /** Longest silence of a client's TCP session. Absent: not measured. */
   readonly outageMs?: number;
+  readonly packetsLost?: number | undefined;
 }
 
 export class TestBed {
@@ -57,7 +58,7 @@ export class TestBed {
     lab: Lab,
     rateBps: number | undefined,
     signal: AbortSignal,
-    work: (bed: TestBed) => Promise<T>,
+    work: (bed: TestBed, service: ServiceProcess) => Promise<T>,
   ): Promise<T> {
     for (const host of hosts) await lab.limitLink(host, migrationPort, rateBps);
     const state = join(lab.plan.folder, "bench-transfer");
@@ -72,7 +73,7 @@ export class TestBed {
     writeFileSync(file, JSON.stringify(inventory));
     const service = await ServiceProcess.startOver(["--inventory", file], state, signal);
     try {
-      return await work(new TestBed(lab, inventory, state, signal));
+      return await work(new TestBed(lab, inventory, state, signal), service);
     } finally {
       await service.stop();
     }
@@ -113,7 +114,8 @@ export class TestBed {
       session.resetGap();
       const timed = await migrate();
       await session.nextEcho(limits.echoMs);
-      return { ...timed, outageMs: session.figures().longestGapMs };
+      const { longestGapMs: outageMs, packetsLost } = await session.stop();
+      return { ...timed, outageMs, packetsLost };
     } finally {
       await Promise.all([session.stop(), world.close()]);
     }

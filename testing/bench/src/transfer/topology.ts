@@ -46,3 +46,19 @@ export function topologyOf(vmCount: number, memoryMiB: number, release: string |
     })),
   };
 }
+
+/** The same with one VM, and with a machine from which an administrator reaches both hosts by ssh. */
+export function withAdministrator(release: string | undefined): object {
+  const topology = topologyOf(1, 256, release);
+  const interfaces = [{ segment: "management", address: "192.168.10.9" }];
+  const cables = Object.entries({ eno1: "management", eno3: "vms" }).map(([port, access]) => ({
+    a: { device: "adm", port, access },
+    b: { device: "sw", port: `adm-${port}`, access },
+  }));
+  return {
+    ...topology,
+    hosts: topology.hosts.map((host) => ({ ...host, ssh: true })),
+    clients: [{ name: "adm", ssh: true, segment: "vms", address: "192.168.30.9", interfaces }],
+    links: [...topology.links.slice(0, -1), ...cables],
+  };
+}

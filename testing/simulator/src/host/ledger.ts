@@ -24,6 +24,7 @@ export type Violation = {
     | "stale-disk"
     | "split-disk"
     | "two-writers"
+    | "no-permit"
     | "removed-in-use";
   readonly vm: string;
   readonly atMs: number;

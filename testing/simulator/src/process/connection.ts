@@ -112,7 +112,8 @@ export class Connection implements Client {
         this.#lose(ask);
         return;
       }
-      const extraMs = fault !== undefined && "delayMs" in fault ? fault.delayMs : 0;
+      const extraMs = typeof fault === "object" && "delayMs" in fault ? fault.delayMs : 0;
+      if (fault === "repeat") this.deliver(() => deliver(answer));
       this.deliver(() => {
         deliver(answer);
       }, extraMs);
@@ -148,7 +149,8 @@ export class Connection implements Client {
       const fault = hooks.onCall?.({ ...call, when: "before" });
       if (fault === "lose") this.#lose(ask);
       if (fault === "lose" || !this.#caller.isAlive || !this.isOpen) return;
-      if (fault !== undefined && "refuse" in fault) refuse(fault.refuse);
+      if (fault === "repeat") for (const afterMs of [0, pace.repeatMs]) timers.after(afterMs, arrive);
+      else if (fault !== undefined && "refuse" in fault) refuse(fault.refuse);
       else if (fault !== undefined) timers.after(fault.delayMs, arrive);
       else arrive();
     });

@@ -24,6 +24,7 @@ export type CallName =
   | "prepare"
   | "perform"
   | "perform-peer-to-peer"
+  | "permit"
   | "start-post-copy"
   | "finish"
   | "confirm"
@@ -70,8 +71,8 @@ export interface Call {
   readonly when: "before" | "after";
 }
 
-/** `lose` drops the request (before) or the answer (after). The caller then waits until its deadline. */
-export type CallFault = "lose" | { readonly refuse: string } | { readonly delayMs: number };
+/** `lose` drops the request (before) or the answer (after). The caller then waits until its deadline. `repeat` delivers it twice. */
+export type CallFault = "lose" | "repeat" | { readonly refuse: string } | { readonly delayMs: number };
 
 export interface FaultHooks {
   /** The hook may also cause other faults, for example kill the process or a daemon. */

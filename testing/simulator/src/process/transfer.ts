@@ -47,6 +47,7 @@ class SimulatedTransfer implements Transfer {
   #reached: "nothing" | "begun" | "prepared" | "performed" | "finishing" | "finished" | "over" = "nothing";
   /** The migration that Begin has started. The later phases use this object instead of libvirt's cookies. */
   #migration: Migration | undefined;
+  #isPermitted = false;
 
   constructor(life: ProcessLife, source: Connection, target: Connection, ends: TransferEnds, options: TransferOptions) {
     this.#life = life;
@@ -141,7 +142,34 @@ class SimulatedTransfer implements Transfer {
     }
   }
 
+  async permit(signal: AbortSignal): Promise<void> {
+    const migration = this.#begun;
+    const deadlineMs = this.#options.pauseLimitMs ?? pace.phaseDeadlineMs;
+    const question = { name: "permit", doing: "ask it before the switch-over", thinkMs: 0, deadlineMs } as const;
+    try {
+      await this.#call<undefined>(this.#target, question, signal, (answer) => {
+        if (migration.incoming?.isAlive === true) answer.done(undefined);
+        else answer.refuse("Domain not found", noDomain);
+      });
+      const isGiven = await this.#call<boolean>(this.#source, question, signal, (answer) =>
+        answer.done(migration.permit()),
+      );
+      if (!isGiven) throw new TrunklineError("move.pause-limit", "the guard cancelled the migration");
+      this.#isPermitted = true;
+    } catch (error) {
+      if (migration.stage !== "post-copy") await this.dropTarget();
+      throw error;
+    }
+  }
+
+  #requirePermit(doing: string): void {
+    const { vm, pauseLimitMs } = this.#options;
+    if (pauseLimitMs !== undefined && !this.#isPermitted)
+      this.#source.host.shared.ledger.violate("no-permit", vm, `${doing} was sent without the permit`);
+  }
+
   async startPostCopy(signal: AbortSignal): Promise<void> {
+    this.#requirePermit("post-copy");
     assert(this.#options.mayPostCopy === true, "post-copy is started where both QEMUs were made ready for it");
     const migration = this.#begun;
     const question = {
@@ -163,6 +191,7 @@ class SimulatedTransfer implements Transfer {
 
   async finish(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "performed", "finish follows perform");
+    this.#requirePermit("Finish");
     this.#reached = "finishing";
     const migration = this.#begun;
     if (migration.stage === "post-copy") {

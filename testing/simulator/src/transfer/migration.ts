@@ -135,6 +135,7 @@ class WaitingCopy {
 export interface MigrationOptions extends SenderOptions {
   readonly isPersistent: boolean;
   readonly renames?: TransferOptions["renames"];
+  readonly pauseLimitMs?: number | undefined;
   readonly targetAddress?: string | undefined;
   readonly disks?: Pick<NonNullable<TransferOptions["disks"]>, "targets"> | undefined;
 }
@@ -154,6 +155,8 @@ export class Migration implements HostedTransfer {
   stage: Stage = "begun";
   /** An operator paused the guest before the transfer, so it stays paused. */
   readonly #wasPaused: boolean;
+  /** Only a source with Python runs the guard. */
+  #guard: "none" | "watching" | "permitted" | "gave-up" = "none";
   #sender: Sender | undefined;
   #done: ((problem?: string) => void) | undefined;
   #postCopy: PostCopy | undefined;
@@ -198,19 +201,49 @@ export class Migration implements HostedTransfer {
     }
     this.#done = done;
     this.stage = "sending";
+    if (this.options.pauseLimitMs !== undefined && spec.hasPython === true) this.#guard = "watching";
     this.#sender = new Sender(this.copy, incoming, path, this.options, {
       isOpen: () => this.#isSending,
       lastPass: () => {
         this.stage = "last-pass";
+        this.#awaitPermit();
       },
       sent: () => {
         this.stage = "sent";
+        this.#awaitPermit();
         this.#answer();
       },
       broke: (why) => {
         this.#cancel(why, "unpaused");
       },
     });
+  }
+
+  /** @returns false if the guard has cancelled the migration. */
+  permit(): boolean {
+    if (this.#guard === "watching") this.#guard = "permitted";
+    return this.#guard !== "gave-up";
+  }
+
+  /** Each stage of the pause has the limit, and a last pass that makes progress gets it again. */
+  #awaitPermit(): void {
+    if (this.#guard !== "watching") return;
+    const [stage, sentBytes] = [this.stage, this.progress()?.memorySentBytes];
+    this.source.shared.timers.after(this.options.pauseLimitMs ?? 0, () => {
+      if (this.stage !== stage) return;
+      if (stage === "last-pass" && (this.progress()?.memorySentBytes ?? 0) > (sentBytes ?? 0)) this.#awaitPermit();
+      else this.#endPause();
+    });
+  }
+
+  /** @returns false without a guard that may still cancel. */
+  #endPause(): boolean {
+    if (this.#guard !== "watching" || this.source.daemon === "down") return false;
+    this.#guard = "gave-up";
+    this.source.whenServing(() => {
+      if (this.copy.transfer === this) this.#cancel("the guard cancelled the migration", "unpaused");
+    });
+    return true;
   }
 
   /** Runs the guest on the target. @returns false if there is no complete copy. */
@@ -388,7 +421,7 @@ export class Migration implements HostedTransfer {
   }
 
   clientLost(client: Client): void {
-    if (client === this.owner && client.host === this.source && this.copy.transfer === this) {
+    if (client === this.owner && client.host === this.source && this.copy.transfer === this && !this.#endPause()) {
       if (this.stage === "sent") this.#forget();
       else this.#cancel("the client is gone", "unpaused");
     }

@@ -29,6 +29,7 @@ const anyEvent: fc.Arbitrary<MoveEvent> = fc.oneof(
       "begun" as const,
       "prepared" as const,
       "performed" as const,
+      "permitted" as const,
       "finished" as const,
       "confirmed" as const,
       "source-suspended" as const,
@@ -59,11 +60,20 @@ const anyState: fc.Arbitrary<MoveState> = fc.oneof(
     step: fc.constantFrom("begin" as const, "prepare" as const),
     cancelRequested: fc.boolean(),
   }),
-  fc.record({ phase: fc.constant("copying" as const), driver, cancelRequested: fc.boolean(), postCopy: fc.boolean() }),
+  fc.record(
+    {
+      phase: fc.constant("copying" as const),
+      driver,
+      cancelRequested: fc.boolean(),
+      postCopy: fc.boolean(),
+      awaitsPermit: fc.constant(true as const),
+    },
+    { requiredKeys: ["phase", "driver", "cancelRequested", "postCopy"] },
+  ),
   fc.record({
     phase: fc.constantFrom("switching" as const, "post-copy" as const),
     driver,
-    step: fc.constantFrom("last-pass" as const, "finish" as const, "confirm" as const),
+    step: fc.constantFrom("last-pass" as const, "permit" as const, "finish" as const, "confirm" as const),
     cancelRequested: fc.boolean(),
     ranOnTarget: fc.boolean(),
     postCopy: fc.boolean(),
@@ -126,8 +136,14 @@ const laws: Readonly<Record<string, Law>> = {
   "requests Confirm only after Finish succeeded": (state, event, taken) =>
     taken.effects[0]?.kind !== "confirm" ||
     ((state.phase === "switching" || state.phase === "post-copy") && event.kind === "finished"),
-  "requests Finish only after Perform succeeded": (_state, event, taken) =>
-    taken.effects[0]?.kind !== "finish" || event.kind === "performed",
+  "requests Finish only after the permit": (state, event, taken) =>
+    taken.effects[0]?.kind !== "finish" ||
+    (event.kind === "permitted" && "step" in state && state.step === "permit") ||
+    (event.kind === "performed" && "postCopy" in state && state.postCopy === true),
+  "begins post-copy only after the permit": (state, event, taken) =>
+    event.kind === "permitted" ||
+    ("postCopy" in state && state.postCopy) ||
+    !("postCopy" in taken.state && taken.state.postCopy),
   "repairs only after new answers of both hosts": (state, event, taken) =>
     !["resume-source", "release-source", "discard-target", "recover-post-copy"].includes(
       taken.effects[0]?.kind ?? "",

@@ -12,6 +12,7 @@
  * 5. After a crash, send `restarted` to every state that is not `isOver`. Nothing in memory is needed for that.
  *
  * Guarantees:
+ * - Finish and post-copy follow only the permit.
  * - The source removes its copy only after the target's Finish succeeded, or after the target reported that it runs the VM.
  * - The source is resumed only if the target was never told to run the VM, or has reported that it has no copy. It is never
  *   resumed once the VM has run on the target, or may have run there before the target lost its power.
@@ -108,8 +109,14 @@ function fromCopying(state: MoveState & { phase: "copying" }, event: MoveEvent):
     case "target-given-up":
       return giveUp(state);
     case "post-copy-requested":
-      if (state.postCopy === true || state.cancelRequested || state.driver !== "client") return stay(state);
-      return to({ ...state, postCopy: true }, { kind: "start-post-copy" });
+      if (state.postCopy === true || state.awaitsPermit === true || state.cancelRequested || state.driver !== "client")
+        return stay(state);
+      return to({ ...state, awaitsPermit: true }, { kind: "permit" });
+    case "permitted": {
+      const { awaitsPermit, ...rest } = state;
+      if (awaitsPermit !== true || state.cancelRequested) return stay(state);
+      return to({ ...rest, postCopy: true }, { kind: "start-post-copy" });
+    }
     case "source-suspended":
       return to(lastPass(state));
     case "target-resumed":
@@ -118,6 +125,7 @@ function fromCopying(state: MoveState & { phase: "copying" }, event: MoveEvent):
     case "performed":
       return fromSwitching(lastPass(state), event);
     case "call-failed":
+      if (event.call === "permit" && state.awaitsPermit === true) return giveUp(state);
       return event.call === "perform" ? fromSwitching(lastPass(state), event) : stay(state);
     default:
       return stay(state);
@@ -128,7 +136,7 @@ function fromSwitching(state: Switching, event: MoveEvent): Step {
   switch (event.kind) {
     case "target-resumed":
       // The target is not told to run before Finish, so this event belongs to another migration of the VM.
-      if (state.driver === "client" && state.step === "last-pass") return stay(state);
+      if (state.driver === "client" && isBeforeFinish(state)) return stay(state);
       return state.ranOnTarget ? stay(state) : to({ ...state, ranOnTarget: true });
     case "target-given-up":
       return giveUp(state);
@@ -136,10 +144,10 @@ function fromSwitching(state: Switching, event: MoveEvent): Step {
       if (state.step !== "last-pass") return stay(state);
       if (state.isGivenUp === true) return unwind({ kind: "cancel" });
       if (state.driver === "peer-to-peer") return announce({ attempt: 0, alarm: null, note: tooLateNote(state) });
-      return to(
-        { ...state, phase: state.postCopy === true ? "post-copy" : "switching", step: "finish" },
-        { kind: "finish" },
-      );
+      if (state.postCopy === true) return to({ ...state, phase: "post-copy", step: "finish" }, { kind: "finish" });
+      return to({ ...state, phase: "switching", step: "permit" }, { kind: "permit" });
+    case "permitted":
+      return state.step === "permit" ? to({ ...state, step: "finish" }, { kind: "finish" }) : stay(state);
     case "finished":
       return state.step === "finish"
         ? to({ ...state, phase: "switching", step: "confirm", ranOnTarget: true }, { kind: "confirm" })
@@ -156,10 +164,13 @@ function fromSwitching(state: Switching, event: MoveEvent): Step {
 const giveUp = (state: (MoveState & { phase: "copying" }) | Switching): Step =>
   canGiveUp(state) ? to({ ...state, cancelRequested: true, isGivenUp: true }, { kind: "drop-target" }) : stay(state);
 
+const isBeforeFinish = ({ step: current }: Switching): boolean => current === "last-pass" || current === "permit";
+
 function afterFailedSwitch(state: Switching, failure: MoveFailure): Step {
-  const isBeforeFinish = state.step === "last-pass";
-  const cause: Cause = isBeforeFinish && state.cancelRequested ? { kind: "cancel" } : { kind: "failure", failure };
-  if (isBeforeFinish && state.driver === "client" && state.postCopy !== true) return unwind(cause, state.ranOnTarget);
+  const cause: Cause =
+    isBeforeFinish(state) && state.cancelRequested ? { kind: "cancel" } : { kind: "failure", failure };
+  if (isBeforeFinish(state) && state.driver === "client" && state.postCopy !== true)
+    return unwind(cause, state.ranOnTarget);
   // The target may have carried out Finish although its answer was lost, so both hosts are queried before Confirm.
   return ask(cause, {
     mayRunOnTarget: true,
@@ -272,7 +283,7 @@ function afterRestart(state: MoveState): Step {
     return ask(cause, { mayRunOnTarget: true, ranOnTarget: true, transferIsOurs: false, alarm: state.alarm });
   const isFinishing =
     state.phase === "post-copy" ||
-    (state.phase === "switching" && (state.step !== "last-pass" || state.postCopy === true)) ||
+    (state.phase === "switching" && (!isBeforeFinish(state) || state.postCopy === true)) ||
     (state.phase === "copying" && state.postCopy === true);
   // The target has certainly not resumed the VM only if Finish was not called yet. In peer-to-peer moves this is never
   // certain.
@@ -292,7 +303,7 @@ const lastPass = (state: MoveState & { phase: "copying" }): Switching => ({
   ...(state.postCopy === true ? { postCopy: true } : {}),
 });
 
-const callOf = { "last-pass": "perform", finish: "finish", confirm: "confirm" } as const;
+const callOf = { "last-pass": "perform", permit: "permit", finish: "finish", confirm: "confirm" } as const;
 
 const stay = (state: MoveState): Step => ({ state, effects: [] });
 const to = (state: MoveState, ...effects: MoveEffect[]): Step => ({ state, effects });

@@ -35,6 +35,7 @@ class Run {
   private readonly driver: MoveDriver;
   private effects: MoveEffect[] = [];
   private finishWasSent = false;
+  private isPermitted = false;
   private clientNumber = 1;
 
   constructor(driver: MoveDriver, draws: Draws) {
@@ -96,12 +97,16 @@ class Run {
         return this.call("prepare", "prepared", () => this.hosts.prepare());
       case "perform":
         return this.perform();
+      case "permit":
+        return this.call("permit", "permitted", () => this.permit());
       case "start-post-copy":
+        if (!this.isPermitted) this.fail("post-copy was started without the permit");
         if (this.hosts.startPostCopy(this.draws.next(20))) return;
         return this.feed(failed("start-post-copy"));
       case "recover-post-copy":
         return this.settle(() => this.hosts.recoverPostCopy());
       case "finish":
+        if (!this.isPermitted) this.fail("Finish was sent without the permit");
         this.finishWasSent = true;
         if (this.hosts.isInPostCopy) return this.finishPostCopy();
         return this.call("finish", "finished", () => this.hosts.finish());
@@ -143,8 +148,19 @@ class Run {
     }
   }
 
+  /** The guard may have resumed the guest already. */
+  private permit(): boolean {
+    if (this.isPermitted || this.draws.next(oneIn.failedCall) !== 1) return (this.isPermitted = true);
+    this.onSource(() => this.hosts.confirmCancelled());
+    return false;
+  }
+
   /** A call may fail, succeed without an answer, or be interrupted by a crash of the client. */
-  private call(call: MoveCall, answer: "begun" | "prepared" | "finished" | "confirmed", act: () => boolean): void {
+  private call(
+    call: MoveCall,
+    answer: "begun" | "prepared" | "permitted" | "finished" | "confirmed",
+    act: () => boolean,
+  ): void {
     if (this.draws.next(oneIn.failedCall) === 1) return this.feed(failed(call));
     const isDone = act();
     this.count();
@@ -168,9 +184,9 @@ class Run {
       }
       if (this.state.phase !== "copying") return;
       if (this.draws.next(oneIn.postCopy) === 1) this.feed({ kind: "post-copy-requested" });
-      const start = this.effects.shift();
-      if (start?.kind === "start-post-copy") this.carryOut(start);
-      else if (start !== undefined) this.effects.unshift(start);
+      for (const kind of ["permit", "start-post-copy", "drop-target"])
+        if (this.effects[0]?.kind === kind) this.carryOut(this.effects.shift() as MoveEffect);
+      if (!["copying", "switching"].includes(this.state.phase)) return;
       if (this.hosts.isInPostCopy) this.log.push("(post-copy)");
     }
     if (this.draws.next(oneIn.failedCall) === 1) return this.feed(failed("perform"));

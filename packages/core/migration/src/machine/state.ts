@@ -32,7 +32,9 @@ export type MoveState =
       readonly cancelRequested: boolean;
       /** The target will not be told to run the VM, even if the copy ends. */
       readonly isGivenUp?: true;
-      /** Absent: post-copy was not requested. */
+      /** Post-copy was requested, and waits for the permit. */
+      readonly awaitsPermit?: true;
+      /** Post-copy has the permit, and may have begun. */
       readonly postCopy?: boolean;
       readonly start?: ManagedStart;
     }
@@ -67,14 +69,15 @@ export type MoveState =
   | { readonly phase: "refused"; readonly failure: MoveFailure };
 
 /**
- * `last-pass`: the source is paused and sends its last pages. `finish`: the target is told to run. `confirm`: the
+ * `last-pass`: the source is paused and sends its last pages. `permit`: the source's guard is asked to give up its right
+ * to resume the guest. `finish`: it has done so, and the target is told to run. `confirm`: the
  * source removes its copy. In `post-copy`, the target runs while it still receives pages. Finish returns after the
  * last page.
  */
 export interface Switching {
   readonly phase: "switching" | "post-copy";
   readonly driver: MoveDriver;
-  readonly step: "last-pass" | "finish" | "confirm";
+  readonly step: "last-pass" | "permit" | "finish" | "confirm";
   readonly cancelRequested: boolean;
   readonly isGivenUp?: true;
   readonly ranOnTarget: boolean;
@@ -147,6 +150,7 @@ export type MoveEvent =
   | { readonly kind: "begun" }
   | { readonly kind: "prepared" }
   | { readonly kind: "performed" }
+  | { readonly kind: "permitted" }
   | { readonly kind: "finished" }
   | { readonly kind: "confirmed" }
   | { readonly kind: "call-failed"; readonly call: MoveCall; readonly failure: MoveFailure }
@@ -166,13 +170,14 @@ export type MoveEvent =
   | { readonly kind: "restarted" }
   | Exclude<ManagedEvent, { readonly kind: "cancel-requested" | "restarted" }>;
 
-export type MoveCall = "begin" | "prepare" | "perform" | "start-post-copy" | "finish" | "confirm";
+export type MoveCall = "begin" | "prepare" | "perform" | "permit" | "start-post-copy" | "finish" | "confirm";
 
 export type MoveEffect =
   | { readonly kind: "begin" }
   | { readonly kind: "prepare" }
   | { readonly kind: "perform" }
   | { readonly kind: "perform-peer-to-peer" }
+  | { readonly kind: "permit" }
   | { readonly kind: "finish" }
   | { readonly kind: "confirm" }
   /** Aborts libvirt's domain job, so that Perform fails. */

@@ -70,6 +70,7 @@ function parseEvent(words: readonly string[]): MoveEvent {
     case "begun":
     case "prepared":
     case "performed":
+    case "permitted":
     case "finished":
     case "confirmed":
     case "source-suspended":
@@ -94,7 +95,15 @@ function parseEvent(words: readonly string[]): MoveEvent {
   }
 }
 
-export const calls: readonly MoveCall[] = ["begin", "prepare", "perform", "start-post-copy", "finish", "confirm"];
+export const calls: readonly MoveCall[] = [
+  "begin",
+  "prepare",
+  "perform",
+  "permit",
+  "start-post-copy",
+  "finish",
+  "confirm",
+];
 
 function callNamed(text: string): MoveCall {
   const found = calls.find((call) => call === text);

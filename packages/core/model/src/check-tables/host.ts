@@ -61,6 +61,16 @@ export const hostTables = {
       ),
       warn("a vCPU is pinned to the same single processor as one of a running VM on the target", "the same"),
     ],
+    "switch-over": [
+      warn(
+        "the source cannot run the [guard](../contributors/state-machine.md#the-guard) that limits the guest's pause",
+        "a shell with `python3` and access to libvirt",
+      ),
+      warn(
+        "in a dry run: the hosts cannot [hand frames over](../contributors/client-outage.md#handing-frames-over)",
+        "shells with `python3`, as root or with sudo",
+      ),
+    ],
     "guest-clock": [
       block("the VM has a fixed TSC frequency that the target neither has nor can scale to", "another target"),
       warn(

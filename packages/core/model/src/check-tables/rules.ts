@@ -163,6 +163,7 @@ const rules = {
   "stored-definition": other,
   "stream-encrypted": other,
   "switch-health": other,
+  "switch-over": other,
   "switch-learned": other,
   "target-maintenance": { ...other, block: "binding" },
   "target-quarantine": { ...other, block: "binding" },

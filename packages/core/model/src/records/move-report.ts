@@ -82,6 +82,7 @@ const clientFigures = z.object({
   clientGapMs: z.number(),
   tcpSessionSurvived: z.boolean(),
   tcpBytesLost: z.number(),
+  packetsLost: z.number().optional().describe("Datagrams of the probe without an answer. Absent: the VM answers none."),
   announceFrames: z.number().describe("Reverse ARP frames (RFC 903) from the VM's address."),
 });
 export interface ClientFigures extends RecordOf<typeof clientFigures> {}

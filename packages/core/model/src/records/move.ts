@@ -81,9 +81,7 @@ export const moveOptionsSchema = z.object({
     .describe(
       "Copies `disk`, or all writable disks, into the storage pool of the target with this name or folder. Implies `copyStorage`.",
     ),
-  handover: z
-    .boolean()
-    .describe("Forwards frames for the paused guest to the target, if both virtual switches support it."),
+  handover: z.boolean().describe("Forwards frames for the paused guest to the target, if both hosts can."),
   accept: z
     .array(z.string())
     .optional()

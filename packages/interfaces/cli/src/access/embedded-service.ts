@@ -7,6 +7,7 @@ import { createClient } from "@trunkline/api";
 import type { Client } from "@trunkline/api";
 import { LiveConfig, createLogger, readConfig } from "@trunkline/config";
 import type { ServiceConfig } from "@trunkline/config";
+import { pausedGuests } from "@trunkline/controller";
 import { noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
@@ -74,6 +75,8 @@ export async function embedService(
   };
   try {
     await service.start();
+    for (const text of await pausedGuests(world, opened.journal, new AbortController().signal))
+      note(`warning: ${text}`);
   } catch (error) {
     await close();
     throw error;

@@ -153,6 +153,8 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
     ["Duration", text(duration, moveMs, predicted?.totalMs)],
     ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
     ["Client outage", text(duration, clientGapMs)],
+    ["Forwarded packets", text(String, measured.framesHandedOver)],
+    ["Lost packets", text(String, measured.packetsLost)],
     [
       "Compression",
       text((ms) => `${ms < 0 ? "cost" : "saved"} about ${duration(Math.abs(ms))}`, measured.savedByCompressionMs),

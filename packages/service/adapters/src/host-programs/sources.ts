@@ -5,4 +5,4 @@ const sourceOf = (name: string): string =>
 
 /** Releases contain the texts themselves (tools/release/program.ts). */
 export const runtimeSource = sourceOf("runtime");
-export const programSources = { relay: sourceOf("relay") };
+export const programSources = { relay: sourceOf("relay"), guard: sourceOf("guard"), "hand-over": sourceOf("handover") };

@@ -567,6 +567,13 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     this.#relays.set(vm, relay);
   }
 
+  /** Returns the tap device of each NIC that has one, by its MAC address. Also answers during a migration. */
+  async tapsOf(vm: VmId, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    const { xml } = await this.#ask("read the VM", "domainGetXmlDesc", { dom: domByUuid(vm), flags: 0 }, signal);
+    const nics = parseDomain(xml).nics.filter(({ kind }) => ["bridge", "network", "ethernet"].includes(kind));
+    return new Map(nics.flatMap(({ mac, target }) => (target === undefined ? [] : [[mac, target]])));
+  }
+
   #relayOf(vm: VmId): Relay | undefined {
     const relay = this.#relays.get(vm);
     return relay?.isOpen === true ? relay : undefined;

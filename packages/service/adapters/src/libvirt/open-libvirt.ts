@@ -71,8 +71,12 @@ async function byHelper(uri: string, ssh: SshConnection, bounds: Bounds): Promis
  * Session daemons need the helper, which knows the user's sockets.
  */
 function systemSockets(text: string): readonly string[] {
-  const { path, socket, mode, driver, proxy, netcat } = parseLibvirtUri(text);
-  if (path !== "/system" || proxy !== "auto" || netcat !== undefined) return [];
+  const { path, proxy, netcat } = parseLibvirtUri(text);
+  return path !== "/system" || proxy !== "auto" || netcat !== undefined ? [] : daemonSockets(text);
+}
+
+export function daemonSockets(text: string): readonly string[] {
+  const { socket, mode, driver } = parseLibvirtUri(text);
   if (socket !== undefined) return [socket];
   const [legacy, direct] = ["/run/libvirt/libvirt-sock", `/run/libvirt/virt${driver}d-sock`];
   return { auto: [direct, legacy], legacy: [legacy], direct: [direct] }[mode];

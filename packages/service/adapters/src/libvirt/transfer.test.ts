@@ -42,9 +42,11 @@ class TwoHosts {
       { ...options, ...change },
       never,
       undefined,
-      () => {
-        const broken = { name: "source", prefix: ["false"] };
-        return new Relay(broken, broken, options);
+      {
+        relay: () => {
+          const broken = { name: "source", prefix: ["false"] };
+          return new Relay(broken, broken, options);
+        },
       },
     );
     return this.#transfer;

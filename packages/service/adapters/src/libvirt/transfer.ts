@@ -7,6 +7,8 @@
  * Each call returns an opaque cookie for the next. A transfer has its own connection to each host: Perform lasts as long as the
  * copy, and libvirtd serves five calls per connection at a time (`max_client_requests`). If this process dies, the connections
  * close and libvirt cancels the migration on both hosts.
+ *
+ * Perform and Confirm use a third connection, which leads through the guard. libvirt gives the job to the connection of Perform.
  */
 import { isIPv6 } from "node:net";
 import {
@@ -26,6 +28,8 @@ import { noShell } from "@trunkline/ports";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
 import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
+import type { SwitchOverGuard } from "../switch-over/switch-over-guard.ts";
+import { systemClock } from "../system/system-clock.ts";
 import { hostError, remoteCodeOf } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
 import { activateDisks } from "./storage/activate-disks.ts";
@@ -35,13 +39,19 @@ import { startError } from "./start-timeout.ts";
 import { libvirtLimits } from "./limits.ts";
 import { renamedXml } from "./renamed-xml.ts";
 
+/** Each returns undefined if a host has no shell. */
+export interface HostPrograms {
+  readonly relay?: () => Relay | undefined;
+  readonly guard?: () => SwitchOverGuard | undefined;
+}
+
 export async function openTransfer(
   source: InventoryHost,
   target: InventoryHost,
   options: TransferOptions,
   signal: AbortSignal,
   connections?: SshConnections,
-  startRelay?: () => Relay | undefined,
+  start?: HostPrograms,
 ): Promise<Transfer> {
   const { transport, tls, mayPostCopy = false, recoversPostCopy = false } = options;
   assert(
@@ -52,8 +62,16 @@ export async function openTransfer(
   const dialled = await Promise.allSettled(dialling);
   try {
     const [from, to] = await Promise.all(dialling);
-    const relay = transport === "relay" ? startRelay?.() : undefined;
-    return new LibvirtTransfer({ host: source, connection: from }, { host: target, connection: to }, options, relay);
+    const relay = transport === "relay" ? start?.relay?.() : undefined;
+    const transfer = new LibvirtTransfer(
+      { host: source, connection: from },
+      { host: target, connection: to },
+      options,
+      relay,
+    );
+    const guard = options.pauseLimitMs === undefined ? undefined : start?.guard?.();
+    if (guard !== undefined) transfer.connectGuard(guard, signal);
+    return transfer;
   } catch (error) {
     for (const side of dialled) if (side.status === "fulfilled") await side.value.close();
     throw error;
@@ -74,6 +92,12 @@ class LibvirtTransfer implements Transfer {
   #transport: TransferOptions["transport"];
   #transportProblem: string | undefined;
   #relay: Relay | undefined;
+  #guard: SwitchOverGuard | undefined;
+  #guarded: Promise<Connection | undefined> | undefined;
+  #guardProblem: string | undefined;
+  /** The connection that has libvirt's job on the source. */
+  #owner: Connection;
+  #isPermitted = false;
   #disksUri: string | undefined;
   #isPostCopy: boolean;
   #isPaused = false;
@@ -88,6 +112,7 @@ class LibvirtTransfer implements Transfer {
   constructor(source: Side, target: Side, options: TransferOptions, relay: Relay | undefined) {
     this.#source = source;
     this.#target = target;
+    this.#owner = source.connection;
     this.#options = options;
     this.#dom = domByUuid(options.vm);
     this.#isEncrypted = options.tls !== undefined;
@@ -95,6 +120,24 @@ class LibvirtTransfer implements Transfer {
     this.#relay = relay;
     if (options.transport === "relay" && relay === undefined) this.#transportProblem = noShell;
     this.#isPostCopy = options.recoversPostCopy === true;
+  }
+
+  /** The guard starts beside Begin and Prepare. If it fails, the migration continues without it. */
+  connectGuard(guard: SwitchOverGuard, signal: AbortSignal): void {
+    this.#guard = guard;
+    this.#guarded = guard.connect(this.#source.host.uri, this.#source.connection, signal).catch((error: unknown) => {
+      this.#goUnguarded(error);
+      return undefined;
+    });
+  }
+
+  #goUnguarded(cause: unknown): void {
+    this.#guardProblem = messageOf(cause);
+    this.#guard = this.#guarded = undefined;
+  }
+
+  guardProblem(): string | undefined {
+    return this.#guardProblem;
   }
 
   encryption(): { readonly isEncrypted: boolean; readonly why?: string } {
@@ -123,6 +166,7 @@ class LibvirtTransfer implements Transfer {
     const args = { dom: this.#dom, params: this.#params(), flags: this.#sourceFlags };
     const { cookie, xml } = await connection.call("domainMigrateBegin3Params", args, withTimeout(signal));
     this.#cookie = cookie;
+    this.#owner = connection;
     this.#reached = "begun";
     this.#xml = renamedXml(xml, this.#options.renames);
     if (this.#options.recoversPostCopy === true) return;
@@ -182,12 +226,7 @@ class LibvirtTransfer implements Transfer {
     const { targetAddress, disks } = this.#options;
     try {
       assert(targetAddress !== undefined, "a relay needs the address of the target");
-      // libvirt reports the port for disks only in its cookie (qemu_migration_cookie.c).
-      const qemuPorts = {
-        memory: portIn(this.#uri ?? "", /:(\d+)$/),
-        disks: disks && portIn(new TextDecoder().decode(this.#cookie), /<nbd port='(\d+)'/),
-      };
-      const ports = await relay.connect(targetAddress, qemuPorts, signal);
+      const ports = await relay.connect(targetAddress, this.#ports, signal);
       this.#uri = `${migrationUriOf(loopback)}:${ports.memory}`;
       this.#disksUri = disks && `${migrationUriOf(loopback)}:${ports.disks}`;
     } catch (error) {
@@ -197,6 +236,15 @@ class LibvirtTransfer implements Transfer {
       this.#transport = this.#relay = undefined;
       await this.#prepareAgain(signal);
     }
+  }
+
+  /** Where the source's QEMU sends. libvirt reports the port for disks only in its cookie (qemu_migration_cookie.c). */
+  get #ports(): { readonly memory: number; readonly disks?: number } {
+    const ofDisks = (): number =>
+      this.#disksUri === undefined
+        ? portIn(new TextDecoder().decode(this.#cookie), /<nbd port='(\d+)'/)
+        : portIn(this.#disksUri, /:(\d+)$/);
+    return { memory: portIn(this.#uri ?? "", /:(\d+)$/), disks: this.#options.disks && ofDisks() };
   }
 
   async #prepareAgain(signal: AbortSignal): Promise<void> {
@@ -256,6 +304,11 @@ class LibvirtTransfer implements Transfer {
     try {
       await this.#perform(signal);
     } catch (error) {
+      if (this.#guard?.failure !== undefined) {
+        // The target may hang, and must not delay the result.
+        void this.dropTarget();
+        throw this.#guard.failure;
+      }
       const failure = await this.#relay?.confirmedFailure();
       if (failure !== undefined)
         throw new TrunklineError(failure.code, `${failure.message}; --transport plain migrates without it`, {
@@ -278,7 +331,8 @@ class LibvirtTransfer implements Transfer {
       await abort.catch(() => undefined);
     });
     try {
-      await this.#on(this.#source, "send the VM", async ({ connection }) => {
+      await this.#on(this.#source, "send the VM", async () => {
+        const connection = await this.#guardedConnection();
         const args = {
           dom: this.#dom,
           targetUri: null,
@@ -299,7 +353,43 @@ class LibvirtTransfer implements Transfer {
     }
   }
 
+  async #guardedConnection(): Promise<Connection> {
+    const { pauseLimitMs: limitMs, disks } = this.#options;
+    const connection = await this.#guarded;
+    if (connection === undefined || limitMs === undefined) return this.#owner;
+    if (!connection.isOpen) {
+      this.#goUnguarded(await connection.closed);
+      return this.#owner;
+    }
+    const host = /^tcp:\/*\[?(.*?)\]?:\d+$/.exec(this.#uri ?? "")?.[1] ?? "";
+    const ports = Object.values(this.#ports).flatMap((port: number | undefined) => port ?? []);
+    this.#guard?.watch({ host, ports, copiesDisks: disks !== undefined, limitMs });
+    return (this.#owner = connection);
+  }
+
+  /** Finish must not go to a daemon that hangs already: nobody could then tell whether it will run the guest. */
+  async permit(signal: AbortSignal): Promise<void> {
+    assert(this.#reached === "prepared" || this.#reached === "performed", "the permit comes before finish");
+    const timeoutMs = this.#options.pauseLimitMs ?? libvirtLimits.phaseCallMs;
+    try {
+      await this.#on(this.#target, "ask it before the switch-over", async ({ connection }) => {
+        await connection.call("domainGetState", { dom: this.#dom, flags: 0 }, { signal, timeoutMs });
+      });
+      await this.#guard?.permit(AbortSignal.any([signal, systemClock.deadline(timeoutMs)]));
+      this.#isPermitted = true;
+    } catch (error) {
+      // A repeated request must not end a post-copy that the first one has allowed.
+      if (!this.#isPostCopy) void this.dropTarget();
+      throw error;
+    }
+  }
+
+  get #mayRunOnTarget(): boolean {
+    return this.#isPermitted || this.#options.pauseLimitMs === undefined;
+  }
+
   async startPostCopy(signal: AbortSignal): Promise<void> {
+    assert(this.#mayRunOnTarget, "post-copy needs the permit");
     assert(this.#options.mayPostCopy === true, "post-copy is started where both QEMUs were made ready for it");
     this.#isPostCopy = true;
     await this.#on(this.#source, "switch to post-copy", async ({ connection }) => {
@@ -308,7 +398,7 @@ class LibvirtTransfer implements Transfer {
   }
 
   async finish(signal: AbortSignal): Promise<void> {
-    assert(this.#reached === "performed", "finish follows perform");
+    assert(this.#reached === "performed" && this.#mayRunOnTarget, "finish follows perform and the permit");
     // From here on the target may run the VM, even if its reply is lost. So `unwind` must not cancel the migration.
     this.#reached = "finishing";
     const fromSource = this.#cookie;
@@ -415,6 +505,7 @@ class LibvirtTransfer implements Transfer {
   }
 
   async close(): Promise<void> {
+    this.#guard?.close();
     await Promise.all([this.#source.connection.close(), this.#target.connection.close(), this.#relay?.close()]);
   }
 
@@ -473,13 +564,13 @@ class LibvirtTransfer implements Transfer {
   }
 
   #holdsJob(): boolean {
-    return this.#reached !== "nothing" && this.#reached !== "over" && this.#source.connection.isOpen;
+    return this.#reached !== "nothing" && this.#reached !== "over" && this.#owner.isOpen;
   }
 
   async #sendConfirm(cancelled: 0 | 1, signal: AbortSignal): Promise<void> {
     const cookie = cancelled === 1 ? emptyCookie : this.#cookie;
     const args = { dom: this.#dom, params: this.#params(), cookie, flags: this.#sourceFlags, cancelled };
-    await this.#source.connection.call("domainMigrateConfirm3Params", args, withTimeout(signal));
+    await this.#owner.call("domainMigrateConfirm3Params", args, withTimeout(signal));
   }
 
   #params(): TypedParam[] {

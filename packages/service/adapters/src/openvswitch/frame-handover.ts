@@ -155,6 +155,7 @@ interface ReadyEnd extends PathEnd {
 }
 
 class OvsHandover implements FrameHandover {
+  readonly needsHold = true;
   readonly #source: End;
   readonly #target: End;
   readonly #nics: readonly VmNic[];
@@ -182,6 +183,14 @@ class OvsHandover implements FrameHandover {
       this.#problem = messageOf(error);
     });
     await this.#preparing;
+  }
+
+  async lack(): Promise<undefined> {
+    await Promise.resolve();
+  }
+
+  expectPause(): void {
+    // The hold of the downtime limit leads to `sendToBoth` before the pause.
   }
 
   async sendToBoth(signal: AbortSignal): Promise<void> {

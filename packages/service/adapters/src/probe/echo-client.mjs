@@ -11,7 +11,11 @@
  *
  * A gap is the time between two echoes minus the sending interval. `silentMs` is the current gap, 0 without outstanding
  * echoes.
+ *
+ * A numbered datagram goes to the same port with each message. `lost` counts those without an answer between the first
+ * and the newest answered one. It is absent if the VM answers none.
  */
+import dgram from "node:dgram";
 import net from "node:net";
 import { createInterface } from "node:readline";
 import { performance } from "node:perf_hooks";
@@ -21,6 +25,8 @@ let intervalMs = Number(interval);
 const reportMs = 100;
 /** Maximum number of outstanding bytes, so that a silent guest cannot fill the buffer. */
 const windowBytes = 64 * 1024;
+/** A VM that answers none of so many datagrams gets no more. */
+const unansweredDatagrams = 100;
 const lastWordsMs = Number(lastWords);
 
 let sent = 0;
@@ -34,11 +40,14 @@ let isUp = false;
 let isStopping = false;
 let expected = Buffer.alloc(0);
 const marks = [];
+let [oldest, newest] = [Infinity, 0];
+const answered = new Set();
 
 const say = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 const figures = (kind) => {
   const silentMs = silenceUntilNow();
-  return { kind, longestGapMs: Math.max(longestGapMs, silentMs), silentMs, sent, echoed, wrong, broken };
+  const lost = newest === 0 ? undefined : newest - oldest + 1 - answered.size;
+  return { kind, lost, longestGapMs: Math.max(longestGapMs, silentMs), silentMs, sent, echoed, wrong, broken };
 };
 
 const socket = net.connect({ host: address, port: Number(port) });
@@ -60,6 +69,14 @@ socket.on("data", (data) => {
 socket.on("error", (error) => end(error.message));
 socket.on("close", () => end("the peer closed the session"));
 
+const datagrams = dgram.createSocket(net.isIPv6(address) ? "udp6" : "udp4").on("error", () => undefined);
+datagrams.on("message", (data) => {
+  const echo = Number(data.toString());
+  if (!Number.isInteger(echo) || echo < 1 || echo > number) return;
+  [oldest, newest] = [Math.min(oldest, echo), Math.max(newest, echo)];
+  answered.add(echo);
+});
+
 let sender = setInterval(tick, intervalMs);
 const reporter = setInterval(() => say(figures("figures")), reportMs);
 
@@ -72,6 +89,7 @@ function tick() {
   expected = Buffer.concat([expected, message]);
   sent += message.length;
   socket.write(message);
+  if (newest > 0 || number <= unansweredDatagrams) datagrams.send(message, Number(port), address, () => undefined);
 }
 
 function command(line) {
@@ -105,6 +123,7 @@ function stop() {
     clearInterval(reporter);
     say(figures("end"));
     socket.destroy();
+    datagrams.close();
     process.stdin.destroy();
   }, intervalMs);
 }

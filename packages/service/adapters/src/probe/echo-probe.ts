@@ -102,6 +102,7 @@ function figuresOf(echo: EchoFigures, { frames, advertisements }: AnnounceCaptur
     bytesSent: echo.sent,
     bytesEchoed: echo.echoed,
     bytesWrong: echo.wrong,
+    packetsLost: echo.lost,
     announceFrames: frames,
     advertisementFrames: advertisements,
   };

@@ -15,6 +15,7 @@ export interface EchoFigures {
   readonly sent: number;
   readonly echoed: number;
   readonly wrong: number;
+  readonly lost?: number;
   readonly broken: string | null;
 }
 

@@ -19,12 +19,14 @@ import type {
   UpdateRun,
   VmAudit,
   VmId,
+  VmObservation,
   VmRestart,
 } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
 
+import { wayOutOfPause } from "../moves/paused-guests.ts";
 import { hasCutOff } from "../moves/cut-off-vms.ts";
 import type { UnmatchedNames } from "../plane/control-plane.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
@@ -229,6 +231,12 @@ function movedVms({ snapshot, moves }: AlarmSources): readonly Untitled[] {
       ];
     }
     const why = failure?.message ?? "the migration's record contains no reason";
+    const isPaused = (copy: VmObservation): boolean =>
+      copy.id === vm && copy.host === source && copy.power === "paused" && copy.reason === "migration";
+    if (outcome === "unsettled" && !places.has(`${vm} ${target}`) && snapshot.vms.some(isPaused)) {
+      const title = `${report.vm} is paused on ${source}, because the result of its migration is unknown`;
+      return [{ ...critical("move-failed", vm), title, why: `${why}. ${wayOutOfPause(report)}`, ...about }];
+    }
     if (outcome === "unsettled")
       return [
         {

@@ -33,7 +33,16 @@ const questions: Methods<Hypervisor> = [
 ];
 
 /** Measured calls of a migration. Omits `perform`, which lasts as long as the memory copy. */
-const calls: Methods<Transfer> = ["begin", "prepare", "finish", "confirm", "unwind", "resumeSource", "releaseSource"];
+const calls: Methods<Transfer> = [
+  "begin",
+  "prepare",
+  "permit",
+  "finish",
+  "confirm",
+  "unwind",
+  "resumeSource",
+  "releaseSource",
+];
 
 export function measuredJournal(
   journal: Journal,

@@ -14,6 +14,7 @@ import type {
 import { refuseManaged, sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import { targetsOf } from "@trunkline/scheduler";
+import { checkSwitchOver } from "./copy/switch-over.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -80,7 +81,11 @@ export class MoveRequests implements MovePlane {
     const judged = await (asked.manager === undefined
       ? judgeMove({ ...context, world, store }, asked, vm, signal)
       : judgeManagedMove(world, store.journal, asked, context, signal));
-    const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
+    const lacks =
+      "facts" in judged && !isBlocked(judged.checks)
+        ? await checkSwitchOver(world, judged.request, judged.facts.vm, signal)
+        : [];
+    const report = reportOf({ ...judged, checks: [...judged.checks, ...lacks], outcome: "refused", runsOn: vm.host });
     const nowMs = Date.parse(world.clock.timestamp());
     const cheaper = "facts" in judged ? await cheaperTimeOf(store.loads, vm, judged, nowMs) : undefined;
     const freeMemory =

@@ -14,6 +14,7 @@ import type {
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures } from "@trunkline/ports";
 import type { AutoCancelReason, MoveRun } from "./copy/run-state-machine.ts";
+import { unguarded } from "./copy/switch-over.ts";
 import { judgeReach } from "./verify/reach.ts";
 import type { VerificationResult } from "./verify/verification.ts";
 
@@ -85,7 +86,8 @@ export function reportOf(input: ReportInput): MoveReport {
       ...reach.evidence,
       ...encryptionEvidence(run, request),
       ...transportEvidence(run, request),
-      ...handoverEvidence(input.handedOver, request),
+      ...(run.guardProblem === undefined ? [] : [unguarded(request, run.guardProblem)]),
+      ...(run.state.phase === "completed" ? handoverEvidence(input.handedOver, request) : []),
       ...(run.state.phase === "completed" ? run.definition : []),
       ...(input.after ?? []),
     ],

@@ -80,6 +80,7 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
       call("start-post-copy");
       source = { kind: "present", power: "paused", reason: "postcopy", job: "migration-out" };
     },
+    permit: async () => undefined,
     finish: async () => {
       call("finish");
       target = running("migrated");

@@ -114,7 +114,7 @@ function rowsOf({ predicted, measured }: MoveReport): readonly Row[] {
 
 function Outage({ measured, evidence }: { readonly measured: Measured } & Pick<MoveReport, "evidence">) {
   const reach = evidence.find(({ rule, severity }) => rule === "reached" && severity === "pass");
-  const { clientGapMs, tcpSessionSurvived, switchLearnedMs, framesHandedOver } = measured;
+  const { clientGapMs, tcpSessionSurvived, switchLearnedMs, framesHandedOver, packetsLost } = measured;
   return (
     <Facts
       rows={[
@@ -126,6 +126,7 @@ function Outage({ measured, evidence }: { readonly measured: Measured } & Pick<M
           switchLearnedMs === undefined ? unknown : `${duration(switchLearnedMs)} after the guest resumed`,
         ],
         ["Forwarded packets", framesHandedOver === undefined ? unknown : String(framesHandedOver)],
+        ...(packetsLost === undefined ? [] : [["Lost packets", String(packetsLost)] as const]),
       ]}
     />
   );

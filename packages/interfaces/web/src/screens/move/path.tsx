@@ -16,6 +16,7 @@ const eventTexts: Readonly<Record<MoveEvent["kind"], string>> = {
   begun: "VM definition read from the source",
   prepared: "Target ready, memory copy started",
   performed: "Copy ready for the switchover",
+  permitted: "Switchover permitted",
   finished: "Guest started on the target",
   confirmed: "VM removed from the source",
   "call-failed": "A libvirt call failed",

@@ -13,6 +13,7 @@ import { moveStoppedVm, removeDefinition } from "../stopped-vm.ts";
 import { carryDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { awaitForwarding } from "./port-wait.ts";
+import { pauseLimitOf } from "./switch-over.ts";
 import { withOutage } from "./target-outage.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -69,7 +70,7 @@ export class EffectRunner {
       case "begin":
         return await this.#call("begin", { kind: "begun" }, async () => {
           await this.#createFiles(signal);
-          this.#transfer = await this.#open(signal);
+          this.#transfer = await this.#open(signal, pauseLimitOf(this.#request));
           await takeOffSnapshots(this.#source, this.#before, signal);
           await this.#transfer.begin(signal);
         });
@@ -97,6 +98,8 @@ export class EffectRunner {
           await takeOffSnapshots(this.#source, this.#before, signal);
           await this.#transfer.performPeerToPeer(signal);
         });
+      case "permit":
+        return await this.#call("permit", { kind: "permitted" }, async () => await this.#openedTransfer.permit(signal));
       case "finish":
         return await this.#call("finish", { kind: "finished" }, async () => await this.#openedTransfer.finish(signal));
       case "confirm":
@@ -149,7 +152,7 @@ export class EffectRunner {
           this.#verifying ?? this.#verify(signal),
           carryDefinition(this.#journal, this.#target, this.#request, this.#before, signal),
         ]);
-        return { kind: "verified", ...(await this.#domainStates(signal)) };
+        return { kind: "verified", ...(await this.#withoutOldDefinition(signal)) };
     }
   }
 
@@ -161,6 +164,10 @@ export class EffectRunner {
 
   get transportProblem(): string | undefined {
     return this.#transfer?.transportProblem?.();
+  }
+
+  get guardProblem(): string | undefined {
+    return this.#transfer?.guardProblem?.();
   }
 
   get relayedBytes(): number | undefined {
@@ -203,7 +210,10 @@ export class EffectRunner {
       await copyUefiVariables(this.#world, [source, target], vm, signal);
   }
 
-  async #open(signal: AbortSignal, path: Pick<TransferOptions, "recoversPostCopy"> = {}): Promise<Transfer> {
+  async #open(
+    signal: AbortSignal,
+    path: Pick<TransferOptions, "recoversPostCopy" | "pauseLimitMs"> = {},
+  ): Promise<Transfer> {
     const request = this.#request;
     const { vm, vmName, isPersistent, memoryMiB, plan } = request;
     const target = this.#world.inventory.hosts.find((host) => host.name === request.target);
@@ -237,6 +247,19 @@ export class EffectRunner {
     ]);
     const reported = await withOutage(this.#world, this.#journal, this.#request, { source, target }, signal);
     return { source, target: reported, ...(guest === undefined ? {} : { guest }) };
+  }
+
+  /** Only Confirm removes the source's definition, so a recovered migration still has it. */
+  async #withoutOldDefinition(signal: AbortSignal): Promise<HostAnswers> {
+    const { vm, isPersistent } = this.#request;
+    const answers = await this.#domainStates(signal);
+    const { source, target } = answers;
+    const isLeft = source.kind === "present" && source.power === "shutoff";
+    if (!isPersistent || !isLeft || target.kind !== "present" || target.power === "shutoff") return answers;
+    const stored = await tryRead(this.#target.storedDefinition(vm, signal));
+    if (!stored.known || stored.value === undefined) return answers;
+    await tryRead(removeDefinition(this.#source, vm, signal));
+    return await this.#domainStates(signal);
   }
 
   /** A failed verification does not fail the move: both hosts are still asked where the VM is. */

@@ -128,6 +128,9 @@ describe("a migration", () => {
     const clock = { ...world.clock, deadline: () => AbortSignal.abort() };
     const never = new Promise<never>(() => undefined);
     const handover = {
+      needsHold: true,
+      lack: async () => undefined,
+      expectPause: () => undefined,
       prepare: async () => undefined,
       sendToBoth: async () => await never,
       sendToTarget: () => undefined,

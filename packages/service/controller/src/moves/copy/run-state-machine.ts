@@ -71,6 +71,7 @@ export interface MoveRun {
   readonly encryption: EffectRunner["encryption"];
   /** Set if the memory travelled without the transport of the plan. */
   readonly transportProblem?: string | undefined;
+  readonly guardProblem?: string | undefined;
   readonly relayedBytes?: number | undefined;
   readonly autoCancelReason: AutoCancelReason | undefined;
   /** Set if the move was cancelled because a storage pool of the target was nearly full. */
@@ -113,7 +114,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     tracer: new CopyTracer(request.plan?.transport === "zstd" || request.plan?.transport === "relay"),
     curve: new CopyCurve(),
     observe: () => undefined,
-    nearEnd: () => verifying?.watchClosely(),
+    nearEnd: () => {
+      verifying?.watchClosely();
+      options.handover?.expectPause();
+    },
   };
 
   const stopWatching = await watchHosts(options, mailbox, seen, abortController.signal);
@@ -161,7 +165,8 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     onCancel();
   };
   const sendFramesToBoth = async (): Promise<void> => {
-    if (options.handover !== undefined) await sendToBothInTime(options.handover, world.clock, abortController.signal);
+    if (options.handover?.needsHold === true)
+      await sendToBothInTime(options.handover, world.clock, abortController.signal);
   };
 
   let state = options.resumeFrom ?? initialState(request.driver);
@@ -204,6 +209,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         isPolling = true;
         watchRoom().catch((error: unknown) => mailbox.fail(error));
         if (request.guest === "off") continue;
+        if (request.driver === "client") void options.handover?.prepare(abortController.signal);
         for (const [why, need] of needs)
           need.watch(() => endCopy(why), abortController.signal).catch((error: unknown) => mailbox.fail(error));
         poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
@@ -211,7 +217,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     } while (!isAtRest(state));
     timeline.leave();
     const { phases } = timeline;
-    const { verified, definition, encryption, transportProblem, relayedBytes, volumes } = effects;
+    const { verified, definition, encryption, transportProblem, guardProblem, relayedBytes, volumes } = effects;
     const trace = seen.tracer.trace();
     // A copy without the planned compression must not teach that the memory is incompressible.
     const copy = trace && transportProblem !== undefined ? { ...trace, compressedBytes: undefined } : trace;
@@ -226,6 +232,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
       curve: seen.curve.points(),
       encryption,
       transportProblem,
+      guardProblem,
       relayedBytes,
       autoCancelReason: autoCancel.for,
       roomFailure: autoCancel.room,
@@ -311,9 +318,9 @@ function steerFrames(
   event: HypervisorEvent,
   signal: AbortSignal,
 ): void {
-  // QEMU has started on the target, so its port is on the switch.
+  // QEMU has started on the target, so its port is on the switch. Only peer-to-peer migrations depend on this event.
   if (side === "target" && event.kind === "started") void handover.prepare(signal);
-  if (side === "source" && event.kind === "suspended") void handover.sendToBoth(signal);
+  if (side === "source" && event.kind === "suspended" && event.byMigration) void handover.sendToBoth(signal);
   if (side === "target" && event.kind === "resumed") handover.sendToTarget();
   if (side === "source" && event.kind === "resumed") handover.sendToSource();
 }

@@ -39,6 +39,9 @@ async function steer(hasHandover: boolean, transport?: "relay"): Promise<readonl
     hypervisor: (host) => ({ ...scripted.world.hypervisor(host), progress: async () => progressAt(nowMs), tune }),
   };
   const handover: FrameHandover = {
+    needsHold: true,
+    lack: async () => undefined,
+    expectPause: () => undefined,
     prepare: async () => undefined,
     sendToBoth: async () => note("frames are shared"),
     sendToTarget: () => undefined,

@@ -1,6 +1,6 @@
 /**
- * Monitors a copy and controls its switch-over through the downtime limit and post-copy. The limit stays too low for a switch-over until frames go to both
- * hosts.
+ * Monitors a copy and controls its switch-over through the downtime limit and post-copy. If the hand-over of frames needs it, the limit stays too low
+ * for a switch-over until frames go to both hosts.
  */
 import {
   DowntimeLadder,
@@ -128,7 +128,7 @@ class Steering {
     this.#isRateInflated = isRelayed(request);
     const { plan } = request;
     if (plan?.downtimeRises === true) this.#ladder = new DowntimeLadder(plan.maxDowntimeMs, plan.firstDowntimeMs);
-    this.#isHeld = handover !== undefined && plan !== undefined;
+    this.#isHeld = handover?.needsHold === true && plan !== undefined;
     if (plan?.postCopy === "after-first-round") this.#askForPostCopy = askForPostCopy;
   }
 

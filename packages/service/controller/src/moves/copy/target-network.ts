@@ -21,8 +21,8 @@ const limits = {
   pollMs: 1_000,
   /** Pause before each test. The end of a copy cannot be foreseen, because QEMU skips unused memory in an instant. */
   pauseMs: 10_000,
-  /** Longest time that a paused guest waits for a test whose first frames are missing. */
-  resultMs: 8_000,
+  /** Longest time that a paused guest waits for a test whose first frames are missing. The guard allows 3 s. */
+  resultMs: 2_000,
   /** Duration of an outage after which the migration is cancelled. Spanning tree may block a port for 50 s. */
   outageMs: 60_000,
 } as const;

@@ -1,4 +1,4 @@
-import { TrunklineError, noHandoverRemark, renamedNic, renamedVm } from "@trunkline/model";
+import { TrunklineError, noHandoverRemark, renamedVm } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots, observationsOfReport } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
@@ -17,6 +17,7 @@ import { noteDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { onLinks } from "./sent-bytes.ts";
 import { endStoppedCopies } from "./stopped-disks.ts";
+import { openHandover } from "./switch-over.ts";
 import { TargetNetwork } from "./target-network.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "../limits.ts";
@@ -46,18 +47,13 @@ export async function transferAndVerify(
     onSourceOnly: lostSnapshots(facts).map(({ name }) => name),
   });
   const isIdle = request.guest !== undefined;
-  const changesBridge = facts.vm.nics.some((nic) => renamedNic(nic, request.renames) !== nic);
-  const open = () =>
-    changesBridge
-      ? "the VM gets another bridge or network"
-      : world.openHandover(request.source, request.target, facts.vm, request.id);
-  const opened = request.handover && !isIdle ? open() : undefined;
-  if (typeof opened === "string") observer.remark(`${noHandoverRemark}: ${opened}`);
+  const opened = openHandover(world, request, facts.vm);
   const handover = typeof opened === "string" ? undefined : opened;
   const metered = startMeter(world, judged.network.links, world.clock.deadline(moveLimits.meterMs));
   const ready = Promise.all([metered, addQueues(world, request, observer)]);
-  let removal: Promise<HandoverFigures> | undefined;
-  const removeHandover = async (): Promise<HandoverFigures | undefined> => await (removal ??= handover?.remove());
+  let removal: Promise<HandoverFigures | string> | undefined;
+  const removeHandover = async (): Promise<HandoverFigures | string | undefined> =>
+    await (removal ??= handover?.remove());
   let arrival: Promise<ArrivedMemory> | undefined;
   const readArrival = async (): Promise<ArrivedMemory> => await (arrival ??= arrivedWith(world, request));
   // A guest that does not run answers no client.
@@ -88,6 +84,7 @@ export async function transferAndVerify(
       cleanUpDisks(world, journal, request, run, observer.fileLeft),
       restoreOnSource(world, journal, request, run.state, before),
     ]);
+    if (typeof handedOver === "string") observer.remark(`${noHandoverRemark}: ${handedOver}`);
     const { checks, predicted, network } = (await judged.refined?.catch(() => undefined)) ?? judged;
     const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived, ...rates.changedLimits(request.id) };
     const measured = { ...network, links };

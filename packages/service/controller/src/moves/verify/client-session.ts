@@ -119,6 +119,7 @@ const clientFigures = (figures: ProbeFigures): ClientFigures => ({
   tcpSessionSurvived: figures.sessionSurvived,
   tcpBytesLost: figures.bytesSent - figures.bytesEchoed + figures.bytesWrong,
   announceFrames: figures.announceFrames,
+  ...(figures.packetsLost === undefined ? {} : { packetsLost: figures.packetsLost }),
 });
 
 function evidenceOf(
