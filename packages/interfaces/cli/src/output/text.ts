@@ -153,7 +153,7 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
     ["Duration", text(duration, moveMs, predicted?.totalMs)],
     ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
     ["Client outage", text(duration, clientGapMs)],
-    ["Forwarded packets", text(String, measured.framesHandedOver)],
+    ["Handed over", text((count) => countText(count, "frame"), measured.framesHandedOver)],
     ["Lost packets", text(String, measured.packetsLost)],
     [
       "Compression",

@@ -1,5 +1,6 @@
 /** Shows predicted and measured figures, the client outage, and what to do after a failure. */
 import { Alert } from "@patternfly/react-core";
+import { countText } from "@trunkline/model";
 import type { Measured, MoveReport, Range } from "@trunkline/model";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -125,7 +126,7 @@ function Outage({ measured, evidence }: { readonly measured: Measured } & Pick<M
           "Switches updated",
           switchLearnedMs === undefined ? unknown : `${duration(switchLearnedMs)} after the guest resumed`,
         ],
-        ["Forwarded packets", framesHandedOver === undefined ? unknown : String(framesHandedOver)],
+        ["Handed over", framesHandedOver === undefined ? unknown : countText(framesHandedOver, "frame")],
         ...(packetsLost === undefined ? [] : [["Lost packets", String(packetsLost)] as const]),
       ]}
     />
