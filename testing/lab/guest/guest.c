@@ -313,6 +313,9 @@ static void *echo(void *unused) {
 static int bind_datagrams(uint16_t port) {
   int socket_ = socket_for_both(SOCK_DGRAM);
   struct sockaddr_in6 address = {.sin6_family = AF_INET6, .sin6_port = htons(port)};
+  /* The datagrams of a pause arrive at once. A slow guest would drop some from a buffer of the default size. */
+  int buffer_bytes = 4 << 20;
+  setsockopt(socket_, SOL_SOCKET, SO_RCVBUFFORCE, &buffer_bytes, sizeof buffer_bytes);
   if (socket_ >= 0 && bind(socket_, (struct sockaddr *)&address, sizeof address) == 0) return socket_;
   say("cannot bind UDP port %u: %s", port, strerror(errno));
   if (socket_ >= 0) close(socket_);
