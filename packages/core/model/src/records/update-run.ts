@@ -30,6 +30,10 @@ export const updateOptionFields = {
     .enum(["needed", "always", "never"])
     .default("needed")
     .describe("`needed`: reboots a host if its kernel, its distribution or replaced libraries require it."),
+  install: z
+    .boolean()
+    .optional()
+    .describe("false: installs nothing and reads no package lists, so hosts are only rebooted. Absent: true."),
   atOnce: z
     .int()
     .min(1)

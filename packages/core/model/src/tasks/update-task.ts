@@ -18,7 +18,7 @@ export function taskOfUpdate(run: UpdateRun, at: string): TaskRecord {
       id: taskId("update", id),
       kind: "update",
       actor: requestedBy,
-      title: "Update hosts",
+      title: run.options.install === false ? "Reboot hosts" : "Update hosts",
       state,
       result: withReason(counts, run.state === "paused" ? `Paused: ${why ?? "-"}` : state === "failed" ? why : null),
       progress: hosts.length > 0 ? done / hosts.length : null,

@@ -2,6 +2,7 @@ import { countText, tableLines } from "@trunkline/model";
 import type {
   ClusterEvent,
   PlannedHostUpdate,
+  UpdateOptions,
   UpdatePhase,
   UpdatePlan,
   UpdateRun,
@@ -12,10 +13,14 @@ import type { Progress } from "./progress-bar.ts";
 import { roughly } from "./units.ts";
 import type { Lines } from "./lines.ts";
 
-export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atOnce = 1, verbose = false): Lines {
+export function updatePlanText(
+  { hosts, leftOut, closedWindow }: UpdatePlan,
+  { atOnce = 1, reboot: when, install }: Partial<UpdateOptions> = {},
+  verbose = false,
+): Lines {
   const due = hosts.filter(({ isDue }) => isDue);
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
-  const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
+  const overview = `${due.length} of ${countText(hosts.length, "host")} would be ${install === false ? "rebooted" : "updated"}, ${pace}`;
   const problems = hosts.flatMap(({ host, problems: found }) =>
     found.map((problem) => `  BLOCKED  ${host}: ${problem}`),
   );
@@ -30,7 +35,10 @@ export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atO
         value: ({ updates, isAsleep }) => (isAsleep ? "in standby" : String(updates)),
         isNumber: true,
       },
-      { title: "REBOOT", value: ({ reboot }) => (reboot.length === 0 ? "if needed" : "yes") },
+      {
+        title: "REBOOT",
+        value: ({ reboot }) => (when === "never" ? "no" : when === "always" || reboot.length > 0 ? "yes" : "if needed"),
+      },
       { title: "QEMU", value: ({ qemu }) => (qemu === undefined ? "–" : `${qemu.from} to ${qemu.to}`) },
       { title: "VMS", value: ({ vms }) => String(vms.length), isNumber: true },
       { title: "GO TO", value: targetsOf, isDetail: true },
@@ -61,8 +69,11 @@ const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
 const targetsOf = ({ vms }: PlannedHostUpdate): string =>
   [...new Set(vms.map(({ target }) => target))].toSorted().join(", ") || "–";
 
-export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun, nowMs: number): Lines {
-  const headline = `update run ${id} of ${requestedBy} is ${state}${why === null ? "" : `: ${why}`}`;
+export function updateRunText(
+  { id, state, why, hosts, leftOut, requestedBy, options }: UpdateRun,
+  nowMs: number,
+): Lines {
+  const headline = `${options.install === false ? "reboot" : "update"} run ${id} of ${requestedBy} is ${state}${why === null ? "" : `: ${why}`}`;
   const remarkOf = ({ host, why: reason, remarks = [] }: UpdatedHost): string => {
     const isInHeadline = why?.includes(`${host}: ${reason}`) === true;
     return [...(reason === null ? [] : [isInHeadline ? "see above" : reason]), ...remarks].join("; ");

@@ -38,7 +38,10 @@ async function startUpdates(
   const at = world.clock.timestamp();
   if (snapshot().automation.paused || !isWithinHours(settings.hours, settings.timeZone, at)) return;
   const [last] = await updates.list(1);
-  const isRecent = last !== undefined && Date.parse(at) - Date.parse(last.requestedAt) < limits.restMs;
+  const isRecent =
+    last !== undefined &&
+    last.options.install !== false &&
+    Date.parse(at) - Date.parse(last.requestedAt) < limits.restMs;
   // An operator decides about runs that were paused or stopped.
   if (isRecent || (last !== undefined && last.state !== "completed")) return;
   const plan = await updates.preview({ hosts: [], options }, signal);

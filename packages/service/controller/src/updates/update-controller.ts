@@ -64,6 +64,7 @@ import { UpdateHooks } from "./update-hooks.ts";
 import { chooseHosts, mayJoin } from "./update-hosts.ts";
 import type { UpdatePlane, UpdateSpec } from "../plane/update-plane.ts";
 import { planUpdates } from "./update-plan.ts";
+import { withoutUpdates } from "./without-updates.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
@@ -499,9 +500,11 @@ export class UpdateController implements UpdatePlane {
 
   async #prepare(run: UpdateRun, host: HostName, signal: AbortSignal): Promise<UpdateStatus["preparation"]> {
     const { world, settings } = this.#options;
+    const installs = run.options.install !== false;
     try {
+      const software = world.software(host);
       const [updates, health] = await Promise.all([
-        world.software(host).waiting(signal),
+        installs ? software.waiting(signal) : withoutUpdates(software, signal),
         readHealth(world, host, null, signal),
       ]);
       const isDue =
@@ -510,12 +513,8 @@ export class UpdateController implements UpdatePlane {
         unconfirmedRemovals(updates.removes, run.options).length === 0;
       const own = isDue && isOwnBoot(world, health.bootId) ? await whyNotOwnHost(world, signal) : null;
       if (own !== null) return own;
-      const downloadError = isDue
-        ? await world
-            .software(host)
-            .download(signal)
-            .then(() => undefined, messageOf)
-        : undefined;
+      const downloadError =
+        isDue && installs ? await software.download(signal).then(() => undefined, messageOf) : undefined;
       signal.throwIfAborted();
       const command = isDue && downloadError === undefined ? settings.beforeHost : [];
       return { updates, health, ...defined({ downloadError }), hook: await this.#hooks.ask(command, host, signal) };

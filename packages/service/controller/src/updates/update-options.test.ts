@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
+import { replaced } from "../metrics/measured-ports.ts";
 import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-scenario.fixture.ts";
 import type { StageOptions } from "./update-scenario.fixture.ts";
 
@@ -168,5 +169,32 @@ describe("a VM that is shut down for the update", () => {
       expect(await stage.rest()).toMatchObject({ state: "paused", why: expect.stringContaining("no such device") });
       expect((await stage.proceed()).hosts[0]?.remarks).toEqual([expect.stringContaining("no such device")]);
     });
+  });
+});
+
+describe("a run without installation", () => {
+  const rebootOnly = { install: false, reboot: "always" } as const;
+
+  it("reboots each host once, leaves its updates waiting, and returns its VMs", async () => {
+    const withoutRepository: StageOptions = {
+      world: (world) => ({
+        software: (host) => {
+          const unreachable = async (): Promise<never> => await Promise.reject(new Error("no repository answers"));
+          return replaced(world.software(host), { waiting: unreachable, download: unreachable });
+        },
+      }),
+    };
+    const act = async (stage: UpdateScenario): Promise<void> => {
+      const spec = { hosts: [hostName("h1")], options: { ...options, ...rebootOnly } };
+      const plan = await stage.service.updates.preview(spec, never);
+      expect(plan.hosts).toMatchObject([{ isDue: true, updates: 0, problems: [], vms: { length: 2 } }]);
+      await stage.begin(["h1", "h2"], rebootOnly);
+      await stage.reaches("rebooting");
+      expect(stage.vmsOn("h1")).toEqual([]);
+      expect(await stage.rest()).toMatchObject({ state: "completed" });
+      expect(["h1", "h2", "h3"].map((host) => stage.countsOf(host).join())).toEqual(["0,1", "0,1", "0,0"]);
+      expect([...stage.vmsOn("h1"), ...stage.vmsOn("h2")]).toEqual(["h1a", "h1b", "h2a", "h2b"]);
+    };
+    await UpdateScenario.play(clusterOf(3), act, withoutRepository);
   });
 });

@@ -21,13 +21,15 @@ import type {
   UpdateRun,
   VmId,
 } from "@trunkline/model";
-import type { HostSoftware, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
 import type { StandbyController } from "../power/standby-controller.ts";
 import { whyNotOwnHost } from "./own-host.ts";
 import type { UpdateChecks } from "./update-checks.ts";
 import type { UpdateConfig } from "./update-config.ts";
 import type { ChosenHosts } from "./update-hosts.ts";
+import { withoutUpdates } from "./without-updates.ts";
+import type { HostNeeds } from "./without-updates.ts";
 
 interface PlanOptions {
   readonly world: World;
@@ -45,8 +47,6 @@ const limits = {
   planMs: 50_000,
 } as const;
 
-type Waiting = Awaited<ReturnType<HostSoftware["waiting"]>>;
-
 /** Plans each host from the current placement, because VMs return to a host before the next one begins. */
 export async function planUpdates(
   given: PlanOptions,
@@ -56,10 +56,12 @@ export async function planUpdates(
 ): Promise<UpdatePlan> {
   const { world, standby, snapshot, checks } = given;
   const deadline = AbortSignal.any([signal, world.clock.deadline(limits.planMs)]);
+  const needsOf = async (host: HostName): Promise<HostNeeds> =>
+    options.install === false
+      ? await withoutUpdates(world.software(host), deadline)
+      : await checks.check(host, deadline);
   const asked = await Promise.all(
-    hosts.map(async (host) =>
-      standby.phaseOf(host) === "asleep" ? undefined : await answerOf(checks.check(host, deadline), signal),
-    ),
+    hosts.map(async (host) => (standby.phaseOf(host) === "asleep" ? undefined : await answerOf(needsOf(host), signal))),
   );
   const ownProblem = own === undefined ? null : await whyNotOwnHost(world, signal);
   let later = snapshot();
@@ -104,7 +106,7 @@ const unread = (host: HostName): PlannedHostUpdate => ({
 });
 
 interface PlannedFrom {
-  readonly updates: Waiting;
+  readonly updates: HostNeeds;
   /** The cluster after the updates of the hosts before this one. */
   readonly later: Snapshot;
   readonly options: UpdateOptions;
@@ -173,7 +175,7 @@ async function planHost(
 function qemuChange(
   before: Snapshot,
   host: HostName,
-  { updates }: Waiting,
+  { updates }: HostNeeds,
 ): Pick<PlannedHostUpdate, "qemu"> & { readonly warning: string | null } {
   const [from, to] = [qemuOf(before, host), qemuOf(withNewQemu(before, host, updates), host)];
   if (from === undefined || to === undefined || !isOlder(from, to)) return { warning: null };

@@ -26,6 +26,7 @@ import { endMaintenance } from "./end-maintenance.ts";
 import type { ExitOptions } from "./end-maintenance.ts";
 import { addBaselineCommand } from "./host-baseline.ts";
 import { addUpdateCommands } from "./host-update.ts";
+import { addRebootCommand } from "./update-runs.ts";
 import { addStandbyCommands } from "../automation/standby.ts";
 import { savedSnapshot } from "../../access/saved-snapshot.ts";
 import { enteredText, maintenanceText, planText } from "../../output/evacuation-text.ts";
@@ -82,6 +83,7 @@ export function addHostCommands(program: Command): void {
   addPowerAccountCommands(addPowerControlCommands(host, "power"), "account");
   addStandbyCommands(host);
   addConfirmOffCommand(host);
+  addRebootCommand(host);
   addUpdateCommands(host);
 }
 

@@ -20,9 +20,27 @@ interface WaitOptions extends GlobalOptions {
 }
 
 interface RunOptions
-  extends WaitOptions, Pick<Body, "pause" | "return" | "reboot" | "shutDown" | "allowRemoval" | "acceptLicenses"> {
+  extends
+    WaitOptions,
+    Pick<Body, "pause" | "return" | "reboot" | "install" | "shutDown" | "allowRemoval" | "acceptLicenses"> {
   readonly atOnce?: string;
   readonly dryRun?: boolean;
+}
+
+/** A reboot is an update run without its installation. */
+export function addRebootCommand(host: Command): void {
+  host
+    .command("reboot")
+    .argument("<hosts...>", "hosts in the order of their reboot")
+    .option("--dry-run", "show where their VMs would go")
+    .option("--pause <first|each>", "wait for an operator after the first host, or after each")
+    .option("--return <home|none>", "home: VMs migrate back when their host is ready", "home")
+    .option("--shut-down <vms...>", "shut these VMs down while their host reboots")
+    .option("--no-wait", "return immediately; the controller continues")
+    .description("empty, reboot and check hosts, one after the other; their VMs return")
+    .action(async (names: readonly string[], _: unknown, command: Command) => {
+      await run(names, { ...command.optsWithGlobals<RunOptions>(), reboot: "always", install: false });
+    });
 }
 
 export function addUpdateRunCommands(update: Command): void {
@@ -80,13 +98,14 @@ export function addUpdateRunCommands(update: Command): void {
 }
 
 async function run(names: readonly string[], options: RunOptions): Promise<void> {
-  const { pause, return: returnTo, reboot, shutDown, allowRemoval, acceptLicenses } = options;
+  const { pause, return: returnTo, reboot, install, shutDown, allowRemoval, acceptLicenses } = options;
   const atOnce = positiveInteger("--at-once", options.atOnce ?? "1");
   const body: Body = {
     hosts: names.map(hostName),
     pause,
     return: returnTo,
     reboot,
+    install,
     atOnce,
     shutDown,
     allowRemoval,
@@ -103,7 +122,7 @@ async function run(names: readonly string[], options: RunOptions): Promise<void>
     return;
   }
   if (options.json === true) printJson({ plan: answer });
-  else printText(updatePlanText(answer, atOnce, options.verbose));
+  else printText(updatePlanText(answer, { atOnce, reboot, install }, options.verbose));
   if (answer.hosts.some(({ problems }) => problems.length > 0)) process.exitCode = exitCode.failed;
 }
 
@@ -155,7 +174,7 @@ async function follow(
   begin: () => Promise<UpdateRun>,
 ): Promise<UpdateRun> {
   if (isEmbedded)
-    throw new TrunklineError("service.unreachable", "host updates need a running controller", {
+    throw new TrunklineError("service.unreachable", "host updates and reboots need a running controller", {
       hint: "Start a controller with: trunkline serve",
     });
   return await followUpdates(client, begin, { waits: wait, json, verbose });
