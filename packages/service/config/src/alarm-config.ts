@@ -38,7 +38,7 @@ export const alarmConfig = z
       .describe("Alarms by mail."),
     webhook: z
       .strictObject({
-        url: webUrl.describe("Receives a POST of `{raised, ended}`, with alarms as in the API."),
+        url: webUrl.describe("Receives a POST of `{raised, ended, text}`, with alarms as in the API."),
         tokenFile: secretFile("the bearer token"),
       })
       .optional()

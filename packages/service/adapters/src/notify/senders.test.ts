@@ -5,6 +5,7 @@ import type { IncomingMessage } from "node:http";
 import { createServer as createTcpServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { createInterface } from "node:readline";
+import { json } from "node:stream/consumers";
 import { inspect } from "node:util";
 import type { AlarmSender } from "@trunkline/ports";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -97,5 +98,30 @@ describe.each([
 
   it("quotes an answer without secrets", async () => {
     expect(await failureWith(() => "the channel is archived")).toContain("answered 404: the channel is archived");
+  });
+});
+
+it("a webhook gets the alarms as text too, in which a name is no mention", async () => {
+  let body: unknown;
+  const server = createServer((request, reply) => {
+    void json(request).then((received) => {
+      body = received;
+      return reply.end();
+    });
+  });
+  const alarm = {
+    id: "a",
+    kind: "vm-crashed",
+    severity: "critical",
+    title: "<!here> crashed",
+    why: "",
+    since: null,
+  } as const;
+  const sender = webhookSender({ url: `http://${await addressOf(server)}/` });
+  await sender.send({ raised: [alarm], ended: [] }, new AbortController().signal);
+  expect(body).toEqual({
+    raised: [alarm],
+    ended: [],
+    text: expect.stringMatching(/^CRITICAL {2}&lt;!here&gt; crashed\n/),
   });
 });

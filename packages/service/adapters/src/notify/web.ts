@@ -2,6 +2,7 @@ import { unescape } from "node:querystring";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender, Clock } from "@trunkline/ports";
+import { letterOf } from "./letter.ts";
 
 const limits = {
   alarmAnswerChars: 300,
@@ -18,9 +19,14 @@ export const webhookSender = (access: WebAccess): AlarmSender => ({
   name: "webhook",
   wants: "changes",
   send: async ({ raised, ended }, signal) => {
-    await post(access, access.url, { raised, ended }, signal);
+    const text = withoutMentions(letterOf({ raised, ended }).text.trim());
+    await post(access, access.url, { raised, ended, text }, signal);
   },
 });
+
+/** Slack reads `<…>` as a link or a mention (api.slack.com, "Escaping text"), and names of VMs must stay text. */
+const withoutMentions = (text: string): string =>
+  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 
 /**
  * Alertmanager resolves an alert at `endsAt` unless it is sent again. So `endsAt` covers several intervals, in case a
