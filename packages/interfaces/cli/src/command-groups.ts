@@ -22,10 +22,13 @@ export const mainCommands: readonly string[] = [
   "vm",
   "migrate",
   "balance",
+  "failover",
   "rule",
   "automation",
   "network",
+  "alarm",
   "task",
+  "setting",
 ];
 
 const under = (heading: string, groups: readonly Omit<CommandGroup, "heading">[]): readonly CommandGroup[] =>

@@ -27,7 +27,7 @@ export async function programOf(groups: readonly Pick<CommandGroup, "load">[]): 
     .option("--state <folder>", "folder with the data of Trunkline")
     .option("--server <url>", "controller (default: the one that uses the state folder)")
     .version(version, "-V, --version", "print the version")
-    .showHelpAfterError("(add --help to see all options)")
+    .showSuggestionAfterError(false)
     .configureHelp({ showGlobalOptions: true, subcommandTerm })
     .addHelpText("after", firstSteps)
     .exitOverride()
@@ -75,7 +75,6 @@ export async function outlinedProgram(listed: "main" | "all" = "main"): Promise<
     },
   ]);
   if (listed === "all") return outlined;
-  // Hidden commands would not be suggested after a typing error, so only the text of the help leaves them out.
   return outlined.configureHelp({
     ...outlined.configureHelp(),
     formatHelp: (command, helper) => {

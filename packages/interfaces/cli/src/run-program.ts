@@ -2,7 +2,7 @@ import { CommanderError } from "commander";
 import type { Command } from "commander";
 import { ReadingDefect, TrunklineError } from "@trunkline/model";
 import { protectCommand } from "./command-line.ts";
-import { exitCode, printError } from "./output/print.ts";
+import { exitCode, note, printError } from "./output/print.ts";
 import { groupsIn, outlinedProgram, programOf } from "./program.ts";
 import { commandName, inTermsOf } from "./usage-error.ts";
 
@@ -31,16 +31,21 @@ export async function runProgram(args: readonly string[]): Promise<number> {
         if (json || command !== program) printError(missingSubcommand(command), json);
         return exitCode.usage;
       }
-      if (!isHelp && json)
-        printError(
-          inTermsOf(reached(), new TrunklineError("usage.invalid", error.message.replace(/^error: /, ""))),
-          true,
-        );
-      return isHelp ? exitCode.success : exitCode.usage;
+      if (isHelp) return exitCode.success;
+      await explainSyntax(reached(), error, json);
+      return exitCode.usage;
     }
     printError(inTermsOf(reached(), error), json);
     return error instanceof TrunklineError && error.code === "usage.invalid" ? exitCode.usage : exitCode.failed;
   }
+}
+
+/** The parser has already printed its message. */
+async function explainSyntax(command: Command, error: CommanderError, json: boolean): Promise<void> {
+  const { syntaxHint } = await import("./syntax-hint.ts");
+  const hint = syntaxHint(command, error) ?? `For help, see: ${commandName(command)} --help`;
+  if (json) printError(new TrunklineError("usage.invalid", error.message.replace(/^error: /, ""), { hint }), true);
+  else note(hint);
 }
 
 function reachedIn(program: Command): () => Command {

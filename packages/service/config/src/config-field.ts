@@ -11,6 +11,7 @@ export interface ConfigField {
   /** Keys joined by dots. */
   readonly path: string;
   readonly takes: string;
+  readonly isList: boolean;
   readonly usual: string | null;
   readonly meaning: string;
   readonly keys: readonly string[];
@@ -32,6 +33,7 @@ function fieldsBelow(node: Node, path: readonly string[]): readonly ConfigField[
   const field = {
     path: path.join("."),
     takes: expectedBy(node, path.at(-1)),
+    isList: node.type === "array",
     usual: node.default === undefined || node.type === "object" ? null : JSON.stringify(node.default),
     meaning: node.description ?? "",
     keys: Object.keys(node.properties ?? {}),

@@ -114,3 +114,16 @@ it("a stored webhook survives a restart, gives its token to no other address, an
   expect(fixed.config.storedWebhook).toBeUndefined();
   await expect(fixed.config.changeWebhook(null)).rejects.toMatchObject({ code: "setting.fixed" });
 });
+
+it("takes one entry of a list without brackets", async () => {
+  const { config } = await openConfig();
+  expect(await config.change("network.capacities", "sw1/eth48=1G")).toMatchObject({ value: ["sw1/eth48=1G"] });
+});
+
+it("does not send the user to the configuration file for a setting that does not exist", async () => {
+  const { config } = await openConfig();
+  await expect(config.change("standby.automation", "manual")).rejects.toMatchObject({
+    message: "there is no setting standby.automation",
+    hint: expect.stringMatching(/^These settings.*power\.automation/),
+  });
+});

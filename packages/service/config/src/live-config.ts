@@ -151,16 +151,19 @@ export class LiveConfig {
   /** @param value null restores the default. @throws setting.invalid, setting.fixed */
   async change(path: string, value: SettingValue | null): Promise<LiveValue> {
     const field = configFields().find((candidate) => candidate.path === path);
-    if (field === undefined || !changeable.has(path))
+    const choice = `These settings can be changed while the controller runs: ${[...changeable].join(", ")}`;
+    if (field === undefined) throw new TrunklineError("setting.fixed", `there is no setting ${path}`, { hint: choice });
+    if (!changeable.has(path))
       throw new TrunklineError("setting.fixed", `${path} cannot be changed while the controller runs`, {
-        hint: `Change it in the configuration file. These settings can be changed while it runs: ${[...changeable].join(", ")}`,
+        hint: `Change it in the configuration file. ${choice}`,
       });
     if (this.#written.has(path))
       throw new TrunklineError("setting.fixed", `${path} is set in the configuration file, which has precedence`, {
         hint: "Change it in the file and restart the controller, or remove it from the file and repeat the command.",
       });
     const { [path]: _, ...others } = this.#stored;
-    const stored = value === null ? others : { ...others, [path]: plainValue(path, value) };
+    const isEntry = field.isList && typeof value === "string";
+    const stored = value === null ? others : { ...others, [path]: isEntry ? [value] : plainValue(path, value) };
     const now = this.#with(stored);
     if (now === undefined) {
       const why = this.#problemWith(stored, path) ?? `expected ${field.takes}`;

@@ -39,7 +39,7 @@ export function addSettingCommands(program: Command): void {
   setting
     .command("set")
     .argument("<setting>", "name of the setting, such as balance.automation")
-    .argument("<value>", "new value; write a list in brackets: [mon-fri 19:00-07:00, sat-sun]")
+    .argument("<value>", 'new value; write several in brackets and quotes: "[mon-fri 19:00-07:00, sat-sun]"')
     .description("change a setting immediately and permanently")
     .action(async (path: string, value: string, _: unknown, command: Command) => {
       const parsed: unknown = parse(value);

@@ -194,3 +194,14 @@ describe("rules", () => {
     expect(await service.rules.list(signal())).toEqual([]);
   });
 });
+
+it("a rule that has the name of a VM gets a warning, unless it contains this VM", async () => {
+  const [first = "", ...others] = service.cluster
+    .snapshot()
+    .vms.slice(0, 3)
+    .map(({ name }) => name);
+  const warningsOf = async (name: string, vms: readonly string[]) =>
+    (await clock.run(service.rules.add({ ...spec("stay", vms), name }, "ann"))).warnings ?? [];
+  expect(await warningsOf(first, others)).toEqual([expect.stringContaining(`does not apply to the VM ${first}`)]);
+  expect(await warningsOf(others[0] ?? "", others)).toEqual([]);
+});

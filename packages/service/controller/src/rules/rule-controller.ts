@@ -202,9 +202,13 @@ export class RuleController implements RulePlane {
 
   #harmOf(rule: Rule): readonly string[] {
     const others = this.#rules.all().filter(({ name }) => name !== rule.name);
-    return rule.isEnabled
-      ? this.#options.warningsOf(withMatchingVms([...others, rule], this.#options.snapshot().vms))
-      : [];
+    if (!rule.isEnabled) return [];
+    const { vms } = this.#options.snapshot();
+    const rules = withMatchingVms([...others, rule], vms);
+    const isNamed = ({ name }: { readonly name: string }): boolean => name === rule.name;
+    const isMisread = vms.some(isNamed) && rules.find(isNamed)?.vms.some(isNamed) !== true;
+    const misread = `${rule.name} is the name of the rule, so the rule does not apply to the VM ${rule.name}`;
+    return [...(isMisread ? [misread] : []), ...this.#options.warningsOf(rules)];
   }
 
   #find(name: string): Rule {

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
 import { TrunklineError, commandLine, freeMemoryText, hostName, transportText } from "@trunkline/model";
 import type { MovePreview, MoveReport } from "@trunkline/model";
+import { freshSnapshot } from "../../access/fresh-snapshot.ts";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import { withClient } from "../../access/open-client.ts";
 import { interruptSignal } from "../../context.ts";
@@ -67,7 +68,24 @@ async function migrateSeveral(vms: readonly string[], options: MigrateOptions): 
   if (options.queue === true) throw new TrunklineError("usage.invalid", "--queue works only with one VM");
   const target = options.to === undefined ? undefined : hostName(options.to);
   const { runBatch } = await import("./batch.ts");
-  await runBatch({ moves: vms.map((vm) => ({ vm, target })), ...moveOptionsOf(options) }, options);
+  try {
+    await runBatch({ moves: vms.map((vm) => ({ vm, target })), ...moveOptionsOf(options) }, options);
+  } catch (error) {
+    if (target === undefined && error instanceof TrunklineError && error.code === "vm.unknown")
+      await refuseHostAsVm(vms, options);
+    throw error;
+  }
+}
+
+/** Proxmox VE takes the target as the last argument. @throws vm.unknown if the last name is a host. */
+async function refuseHostAsVm(names: readonly string[], options: MigrateOptions): Promise<void> {
+  const { hosts } = await withClient(options, { acts: false }, freshSnapshot);
+  const host = hosts.find(({ name }) => name === names.at(-1))?.name;
+  if (host === undefined) return;
+  const dryRun = options.dryRun === true ? ["--dry-run"] : [];
+  throw new TrunklineError("vm.unknown", `${host} is a host, not a VM`, {
+    hint: `Did you mean: ${commandLine(["trunkline", "migrate", ...names.slice(0, -1), "--to", host, ...dryRun])}`,
+  });
 }
 
 async function preview(client: Client, input: MoveSpec): Promise<MovePreview> {
