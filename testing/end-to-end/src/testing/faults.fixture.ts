@@ -63,7 +63,8 @@ export async function hasSentAll(lab: Lab, host: string, vm: string): Promise<bo
 export async function clientProcesses(lab: Lab): Promise<readonly string[]> {
   const [client] = lab.plan.clients;
   const { stdout } = await run("ip", ["netns", "pids", client?.node.namespace ?? ""], { timeout: toolMs });
-  return stdout.split("\n").filter((line) => line !== "");
+  const isLabBroadcast = (pid: string): boolean => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("arping");
+  return stdout.split("\n").filter((pid) => pid !== "" && !isLabBroadcast(pid));
 }
 
 /** Hosts on which the guest of this VM uses CPU time. A paused guest uses none. */

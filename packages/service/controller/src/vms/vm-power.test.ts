@@ -197,3 +197,12 @@ it.each([
     expect(await Promise.allSettled([act("vm1", "start", "h1")])).toMatchObject([{ status }]);
   });
 });
+
+it("a start that outlasts its time limit does not call the host unreachable", async () => {
+  await play([vm("vm1", { isStopped: true, startMs: 3_600_000 })], async ({ act }) => {
+    await expect(act("vm1", "start", "h1")).rejects.toMatchObject({
+      code: "vm.busy",
+      message: expect.stringMatching(/^vm1 has not started within \d+ s$/),
+    });
+  });
+});

@@ -16,6 +16,7 @@ import type {
   PowerReason,
   Snapshot,
   StartPlan,
+  VmDescription,
   VmId,
   VmObservation,
   VmPowerResult,
@@ -119,13 +120,14 @@ export class VmPower {
   /** Checks the disks once more, because another start may have taken one since the plan. */
   async #asOnlyWriter(
     { id, host }: Pick<VmObservation, "id" | "host">,
-    act: () => Promise<void>,
+    act: (description: VmDescription) => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
     const { world, failover } = this.#options;
     const description = await world.hypervisor(host).describeVm(id, signal);
     if (description === undefined) throw new TrunklineError("vm.unknown", `${host} no longer has the VM ${id}`);
-    await failover.guard.allow(await failover.guard.writerOn(host, description, signal), act, signal);
+    const writer = await failover.guard.writerOn(host, description, signal);
+    await failover.guard.allow(writer, async () => await act(description), signal);
   }
 
   async #start(vm: VmId, host: HostName | undefined, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
@@ -143,8 +145,14 @@ export class VmPower {
     if (backup !== undefined) await defineFromBackup(this.#options, backup, signal);
     else if (plan.definitionFrom !== null) await this.#moveDefinition(plan, plan.definitionFrom, actor, signal);
     const hypervisor = world.hypervisor(plan.host);
-    const start = async (): Promise<void> =>
-      await this.#untilDone(hypervisor, vm, "running", async (limit) => await hypervisor.start(vm, limit), signal);
+    const start = async (description: VmDescription): Promise<void> =>
+      await this.#untilDone(
+        hypervisor,
+        description,
+        "running",
+        async (limit) => await hypervisor.start(vm, limit),
+        signal,
+      );
     await this.#asOnlyWriter({ id: vm, host: plan.host }, start, signal);
     if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
     const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
@@ -255,7 +263,8 @@ export class VmPower {
     }: VmPowerRequest & { readonly action: Exclude<VmPowerRequest["action"], "start" | "resume"> },
     signal: AbortSignal,
   ): Promise<VmPowerResult> {
-    const { name, host, persistent } = activeCopy(this.#options.snapshot(), vm, "refused");
+    const copy = activeCopy(this.#options.snapshot(), vm, "refused");
+    const { name, host, persistent } = copy;
     const stops = action === "shutdown" || action === "power-off";
     if (!persistent && !mayVanish && stops)
       throw new TrunklineError(
@@ -270,7 +279,7 @@ export class VmPower {
     else if (action === "suspend") await suspendOn(hypervisor, vm, signal);
     else {
       const powerOff = async (limit: AbortSignal): Promise<void> => await hypervisor.powerOff(vm, limit);
-      await failover.requestStop(vm, async () => await this.#untilDone(hypervisor, vm, "shutoff", powerOff, signal));
+      await failover.requestStop(vm, async () => await this.#untilDone(hypervisor, copy, "shutoff", powerOff, signal));
     }
     return await this.#after({ vm, name, host, action }, host);
   }
@@ -281,21 +290,27 @@ export class VmPower {
    */
   async #untilDone(
     hypervisor: Hypervisor,
-    vm: VmId,
+    { id: vm, name, memoryMiB }: Pick<VmObservation, "id" | "name" | "memoryMiB">,
     wanted: "running" | "shutoff",
     act: (limit: AbortSignal) => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { world, snapshot, stopSignal } = this.#options;
+    const { world, stopSignal } = this.#options;
     signal.throwIfAborted();
-    const memoryMiB = Math.max(0, ...snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.memoryMiB] : [])));
+    const limitMs = powerTimeoutMs(memoryMiB);
+    const limit = world.clock.deadline(limitMs);
     try {
-      await act(AbortSignal.any([stopSignal, world.clock.deadline(powerTimeoutMs(memoryMiB))]));
+      await act(AbortSignal.any([stopSignal, limit]));
     } catch (error) {
       if (stopSignal.aborted || !(error instanceof TrunklineError) || error.code !== "host.unreachable") throw error;
       const state = await hypervisor.domainState(vm, world.clock.deadline(sharedLimits.hostAnswerMs));
       const power = state.kind === "present" ? state.power : state.kind === "absent" ? "shutoff" : undefined;
-      if (power !== wanted) throw error;
+      if (power === wanted) return;
+      if (power === undefined || !limit.aborted) throw error;
+      const doing = wanted === "running" ? "started" : "stopped";
+      throw new TrunklineError("vm.busy", `${name} has not ${doing} within ${Math.round(limitMs / 1000)} s`, {
+        hint: `libvirt continues. See the state of the VM with: ${commandLine`trunkline vm show ${name}`}`,
+      });
     }
   }
 
