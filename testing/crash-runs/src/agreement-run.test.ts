@@ -5,6 +5,6 @@ test("matrix, checks, copies and restarts agree while ports break and are repair
   const { violations, metrics } = await crashRuns(1, 5, "agree-anywhere");
   expect(violations).toEqual([]);
   expect(Object.keys(metrics.outcomes)).toEqual(
-    expect.arrayContaining(["move.network-lost", "completed", "host failed"]),
+    expect.arrayContaining(["move.network-lost", "completed", "host failed", "restart waits"]),
   );
 });

@@ -188,9 +188,12 @@ class Story {
     const [vm, vlan] = this.#pick([...this.#vlanOf]);
     const [home] = cluster.runningOn(vm).map(hostName);
     if (home === undefined) return;
-    const others = this.#hosts.filter((host) => host !== home);
-    this.#setPort(home, vlan, true);
-    for (const host of others) this.#setPort(host, vlan, false);
+    // A restart waits only for a gap that is certain, so a further host keeps the VLAN. A rule keeps the VM off it.
+    const witness = this.#pick(this.#hosts.filter((host) => host !== home));
+    const others = this.#hosts.filter((host) => host !== home && host !== witness);
+    await service.rules.add({ name: "witness", kind: "off", level: "must", vms: [vm], hosts: [witness] }, "test");
+    for (const host of this.#hosts) this.#setPort(host, vlan, !others.includes(host));
+    await service.readiness.test(never);
     for (const target of others)
       await service.moves
         .preview({ ...defaultMoveOptions, vm: cluster.vm(vm).id, target }, never)
@@ -205,7 +208,13 @@ class Story {
     run.event("host failed", home);
     await this.#stage.clock.sleep(90_000, never);
     await service.failover.confirmOff(home, "test", false, never);
-    if (!isEarly) await this.#stage.clock.sleep(30_000, never).then(repair);
+    if (!isEarly) {
+      await this.#stage.clock.sleep(30_000, never);
+      const [early] = cluster.runningOn(vm);
+      if (early === undefined) run.event("restart waits", vm);
+      else run.violate("known-gap", `${vm} was restarted on ${early}, which lacks VLAN ${vlan}`);
+      await repair();
+    }
     await this.#stage.clock.sleep(limits.startS * 1_000, never);
     if (cluster.runningOn(vm).length === 0) run.violate("stays-down", `${vm} waits for VLAN ${vlan} after its repair`);
   }
