@@ -192,12 +192,14 @@ class Story {
     const witness = this.#pick(this.#hosts.filter((host) => host !== home));
     const others = this.#hosts.filter((host) => host !== home && host !== witness);
     await service.rules.add({ name: "witness", kind: "off", level: "must", vms: [vm], hosts: [witness] }, "test");
-    for (const host of this.#hosts) this.#setPort(host, vlan, !others.includes(host));
+    for (const host of this.#hosts) this.#setPort(host, vlan, true);
     await service.readiness.test(never);
+    for (const host of others) this.#setPort(host, vlan, false);
     for (const target of others)
       await service.moves
         .preview({ ...defaultMoveOptions, vm: cluster.vm(vm).id, target }, never)
         .catch(() => undefined);
+    await service.readiness.test(never);
     const repair = async (): Promise<void> => {
       for (const host of others) this.#setPort(host, vlan, true);
       await service.readiness.test(never);
