@@ -263,10 +263,13 @@ it("a reboot that was ordered late has its full time before the power is cut", (
 
 it("a host takes as long as those of the last run, plus the migrations of its VMs", () => {
   const tookMs = { waiting: 9e6, emptying: 9e6, installing: 60_000, rebooting: 120_000, checking: 60_000 };
-  const last = { hosts: [{ ...waitingHost(h1, at(0)), phase: "done", after: health, tookMs }] } as const;
+  const last = { options, hosts: [{ ...waitingHost(h1, at(0)), phase: "done", after: health, tookMs }] } as const;
   expect(updateDurationMs(10_000, options, last)).toBe(260_000);
   expect(updateDurationMs(10_000, { return: "none" }, last)).toBe(250_000);
   expect(updateDurationMs(10_000, options, undefined)).toBe(920_000);
+  const rebootOnly = { ...options, install: false };
+  expect(updateDurationMs(10_000, rebootOnly, last)).toBe(200_000);
+  expect(updateDurationMs(10_000, options, { ...last, options: rebootOnly })).toBe(920_000);
 });
 
 describe("a run", () => {

@@ -1,7 +1,7 @@
 import { createTransport } from "nodemailer";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { AlarmSender } from "@trunkline/ports";
+import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 import { letterOf } from "./letter.ts";
 
 export interface MailAccess {
