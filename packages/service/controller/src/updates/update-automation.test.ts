@@ -19,12 +19,14 @@ const planned = (name: string, change: Partial<PlannedHostUpdate> = {}): Planned
   ...change,
 });
 
+const options = { return: "home", reboot: "needed" } as const;
+
 /** @returns the runs that start within two hours, from midnight on a Thursday. */
 async function startedRuns(hours: readonly string[], last?: Partial<UpdateRun>, paused = false) {
   const clock = new VirtualClock();
   const started: UpdateSpec[] = [];
   const updates = {
-    list: async () => (started.length > 0 ? [{ state: "paused" }] : last === undefined ? [] : [last]),
+    list: async () => (started.length > 0 ? [{ state: "paused" }] : last === undefined ? [] : [{ options, ...last }]),
     preview: async () => ({
       hosts: [planned("h1"), planned("h2", { isDue: false }), planned("h3", { problems: ["-"] }), planned("h4")],
     }),
@@ -60,4 +62,9 @@ it("updates do not start while automation is paused, after a run that needs an o
   expect(await startedRuns([], { state: "stopped", requestedAt: "2025-01-01T00:00:00Z" })).toEqual([]);
   expect(await startedRuns([], { state: "completed", requestedAt: "2025-12-31T20:00:00Z" })).toEqual([]);
   expect(await startedRuns([], { state: "completed", requestedAt: "2025-01-01T00:00:00Z" })).toHaveLength(1);
+});
+
+it("a reboot does not delay the updates", async () => {
+  const reboot = { state: "completed", requestedAt: "2025-12-31T20:00:00Z" } as const;
+  expect(await startedRuns([], { ...reboot, options: { ...options, install: false } })).toHaveLength(1);
 });
