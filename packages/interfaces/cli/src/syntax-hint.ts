@@ -1,4 +1,4 @@
-/** Finds what the user meant by an unknown command or option: first by its meaning, then by its spelling. */
+/** Proposes a replacement for an unknown command or option. Synonyms take precedence over similar spellings. */
 import type { Command, CommanderError } from "commander";
 import { nearestOf } from "@trunkline/fabric";
 import { commandLine } from "@trunkline/model";
