@@ -24,6 +24,8 @@ export type ClusterEvent = Occurrence & {
   readonly by?: string;
   /** The task whose end this event is a part of. The list of tasks shows only the task. */
   readonly taskId?: string;
+  /** The failover of which this event is a step. The list of tasks shows it below that task. */
+  readonly stepOf?: string;
 };
 
 type Occurrence =
@@ -132,6 +134,8 @@ type Occurrence =
   /** A task has ended. Migrations, disk moves, batches, bulk tasks and evacuations have their own events instead. */
   | { readonly kind: "task"; readonly task: TaskRecord }
   | { readonly kind: "alarm"; readonly change: "raised" | "ended"; readonly alarm: Alarm; readonly raisedAt: string }
+  /** The list of problems, a verdict or the matrix of networks has changed. */
+  | { readonly kind: "problems"; readonly summary: string }
   /** A gateway has another active router. */
   | { readonly kind: "gateway"; readonly gateway: string; readonly change: string }
   | { readonly kind: "automation"; readonly automation: Automation }

@@ -52,6 +52,7 @@ function isProblem(event: ClusterEvent): boolean {
     case "rule":
     case "pool":
     case "gateway":
+    case "problems":
       return false;
   }
 }

@@ -78,6 +78,6 @@ export * from "./text/network-facts.ts";
 export * from "./text/recommendation-text.ts";
 export * from "./text/status-text.ts";
 export * from "./setup-steps.ts";
-export * from "./incidents.ts";
+export * from "./problems.ts";
 export * from "./text/actor-text.ts";
 export * from "./hosts/migration-settings.ts";

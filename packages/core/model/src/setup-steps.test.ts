@@ -13,7 +13,6 @@ const fresh: SetupFacts = {
   pausedBy: undefined,
   channels: [],
   modes: { balance: "manual", failover: "manual", power: "off" },
-  verdicts: [],
 };
 const modes = { ...fresh.modes, failover: "automatic" };
 

@@ -1,9 +1,9 @@
 /** The one guide from the first host to full automation. `status`, the Overview and the checklist show it. */
-import type { AutomationStep, ClusterVerdict, StatusVerdict } from "./records/verdict.ts";
+import type { AutomationStep, StatusVerdict } from "./records/verdict.ts";
 import { countText } from "./text/count-text.ts";
 import { listText } from "./text/list-text.ts";
 import { commandLine } from "./text/shell-words.ts";
-import { badVerdict, goodVerdict, needsAttention, notChecked, offVerdict, verdictSubjects } from "./verdict.ts";
+import { badVerdict, goodVerdict, needsAttention, offVerdict } from "./verdict.ts";
 
 export interface SetupFacts {
   /** The hosts of libvirt. Managers restart and power their own hosts. */
@@ -20,7 +20,6 @@ export interface SetupFacts {
   readonly pausedBy: string | undefined;
   readonly channels: readonly string[];
   readonly modes: Readonly<Record<"balance" | "failover" | "power", string>>;
-  readonly verdicts: readonly ClusterVerdict[];
 }
 
 /** A fault comes before a feature that is off. */
@@ -59,7 +58,6 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
   return [
     first,
     ...(pausedBy === undefined ? [] : [pause]),
-    checked(facts, "network", "/fabric", "trunkline network check"),
     {
       title: "First migration",
       ...chosen(facts.hasMigrated, "done", "a dry run checks VLAN, uplink and gateway, and changes nothing"),
@@ -80,24 +78,17 @@ export function setupSteps(facts: SetupFacts): readonly AutomationStep[] {
       ...chosen(channels.length > 0, channels.join(", "), "nobody is told of alarms"),
       ...way("Add a receiver", "/settings?show=alarms", "trunkline alarm webhook URL"),
     },
-    automatic(facts, "Automatic balancing", "balance", "/recommendations"),
+    automatic(facts, "Automatic balancing", "balance"),
     ...(hosts.length < 2 ? [] : [...failoverSteps(facts), ...standbySteps(facts)]),
   ];
 }
 
-function checked(facts: SetupFacts, subject: ClusterVerdict["subject"], page: string, command: string): AutomationStep {
-  const { state, summary, isOff, isCritical, warning } =
-    facts.verdicts.find((one) => one.subject === subject) ?? notChecked("no result yet");
-  const title = verdictSubjects[subject];
-  return { title, state, summary, isOff, isCritical, warning, ...way(`Check ${title.toLowerCase()}`, page, command) };
-}
-
-function automatic({ modes }: SetupFacts, title: string, group: keyof typeof modes, page: string): AutomationStep {
+function automatic({ modes }: SetupFacts, title: string, group: keyof typeof modes): AutomationStep {
   const isOn = modes[group] === "automatic" || modes[group] === "full";
   return {
     title,
     ...chosen(isOn, "on", `the mode is ${modes[group]}`),
-    ...way("Choose the mode", page, commandLine`trunkline setting set ${`${group}.automation`} automatic`),
+    ...way("Choose the mode", "/cluster", commandLine`trunkline setting set ${`${group}.automation`} automatic`),
   };
 }
 
@@ -108,7 +99,7 @@ function prerequisite(feature: StatusVerdict, missing: readonly string[], what: 
 }
 
 function failoverSteps(facts: SetupFacts): readonly AutomationStep[] {
-  const failover = automatic(facts, "Automatic failover", "failover", "/high-availability");
+  const failover = automatic(facts, "Automatic failover", "failover");
   const open = facts.hosts.filter((host) => !host.hasPowerControl && !host.hasLease).map(({ name }) => name);
   const [host = "HOST"] = open;
   return [
@@ -127,14 +118,12 @@ function failoverSteps(facts: SetupFacts): readonly AutomationStep[] {
       ),
     },
     failover,
-    checked(facts, "failover-protection", "/high-availability", "trunkline failover status"),
-    checked(facts, "failover-capacity", "/high-availability", "trunkline failover explain"),
   ];
 }
 
 /** The tests come first: once a host sleeps, the cluster may need all others, so that they cannot be tested. */
 function standbySteps(facts: SetupFacts): readonly AutomationStep[] {
-  const standby = automatic(facts, "Automatic standby", "power", "/power");
+  const standby = automatic(facts, "Automatic standby", "power");
   const untested = facts.hosts.filter(({ hasWoken }) => !hasWoken).map(({ name }) => name);
   const wakeUps = {
     title: "Wake-up tests",

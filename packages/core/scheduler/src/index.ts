@@ -38,7 +38,7 @@ export type { GuestWatch } from "./failover/guest-steps.ts";
 export { failoverQuestions, planFailover } from "./failover/plan-failover.ts";
 export { failoverReserve } from "./failover/reserve.ts";
 export type { ReserveChange } from "./failover/reserve.ts";
-export { planVerdict, protectionVerdict, whyConfirmed } from "./failover/verdicts.ts";
+export { planVerdict, protectionVerdict, unprotectedText, whyConfirmed } from "./failover/verdicts.ts";
 export type { FailoverDryRun } from "./failover/verdicts.ts";
 export type { FailoverInput } from "./failover/plan-failover.ts";
 export { placeRestarts } from "./failover/place-restarts.ts";

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { alarmSchema, clusterVerdictSchema } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
 import { plainText } from "./names.ts";
 
@@ -76,12 +75,4 @@ export const alarmWebhookSchema = z.object({
     .describe("Scheme and host of the stored address, whose path may be a secret. null: none is stored."),
   hasToken: z.boolean(),
   isChangeable: z.boolean().describe("false: the configuration file sets the webhook."),
-});
-
-export const alarmListSchema = z.object({
-  items: z.array(alarmSchema),
-  verdicts: z
-    .array(clusterVerdictSchema)
-    .optional()
-    .describe("State of failover, network and host updates. A subject that is not checked may raise no alarm."),
 });

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { networkMatrixSchema } from "@trunkline/model/records";
 import type { Fabric, Observation, PortVlans } from "@trunkline/fabric";
 import { limits } from "./limits.ts";
-import { plainText } from "./names.ts";
+import { plainText, timestamp } from "./names.ts";
 import { wholeNumber } from "./paging.ts";
 import { shaped } from "./shaped.ts";
 
@@ -46,6 +46,7 @@ export const fabricAnswer = z
       .nullable()
       .describe("Why the fabric document could not be used. null: no problem, or no document."),
     matrix: networkMatrixSchema.optional(),
+    readAt: timestamp.optional().describe("When the switches were read. Bridges of hosts may be 30 s older."),
   })
   .meta({ id: "FabricNow" });
 

@@ -32,7 +32,7 @@ export const maintenanceBody = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Only for `exit`: moves the VMs back that left the host because of maintenance. Works after maintenance, too.",
+      "Only for `exit`: moves the VMs back that left the host because of maintenance or a failover. Works after maintenance, too.",
     ),
 });
 

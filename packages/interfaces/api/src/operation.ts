@@ -16,6 +16,11 @@ export interface Operation {
    * without a key, because the request or answer contains a secret that must not be stored.
    */
   readonly acts: "no" | "once-by-key" | "without-key";
+  /**
+   * A read-only operation that must ask a host, a switch or a manager. All others answer from what the controller knows,
+   * unless their query has `fresh`.
+   */
+  readonly asksHosts?: true;
   readonly summary: string;
   readonly params?: z.ZodObject;
   readonly query?: z.ZodObject;

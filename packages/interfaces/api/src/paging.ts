@@ -28,3 +28,7 @@ export const pageQuery = {
 export const nextCursor = z.string().nullable().describe("Cursor for the next page. null: this is the last page.");
 
 export const pageOf = <T extends z.ZodType>(item: T) => z.object({ items: z.array(item), nextCursor });
+
+export const freshQuery = z.strictObject({
+  fresh: yesOrNo.default(false).describe("Asks the hosts first. Default: answers from the last regular reading."),
+});

@@ -2,8 +2,10 @@ import { z } from "zod";
 import { leftoverStatusSchema } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
 import { hostRef, plainText } from "./names.ts";
+import { freshQuery } from "./paging.ts";
 
 export const diskListQuery = z.strictObject({
+  ...freshQuery.shape,
   vm: plainText(limits.nameChars).optional().describe("Name or UUID of a VM."),
   host: hostRef.optional(),
   pool: plainText(limits.nameChars).optional().describe("ID of a storage pool, such as `kvm1/images`."),

@@ -1,4 +1,4 @@
-/** Collects the facts for the setup steps. The verdicts come from the parts that act. */
+/** Collects the facts for the setup steps. */
 import type { ConfigValue } from "@trunkline/config";
 import { setupSteps, unreadSwitches } from "@trunkline/model";
 import type { AutomationStep } from "@trunkline/model";
@@ -10,8 +10,7 @@ export async function automationChecklist(
 ): Promise<readonly AutomationStep[]> {
   const all = plane.cluster.snapshot().hosts;
   const own = all.filter(({ manager }) => manager === undefined);
-  const [verdicts, { index }, moves, standbys] = await Promise.all([
-    plane.verdicts.list(),
+  const [{ index }, moves, standbys] = await Promise.all([
     plane.fabric.health(),
     plane.moves.page({ isOver: true, limit: 1 }),
     Promise.all(own.map(async ({ name }) => await plane.hosts.standby(name))),
@@ -37,6 +36,5 @@ export async function automationChecklist(
     pausedBy: automation.paused ? automation.by : undefined,
     channels: plane.alarms.channels(),
     modes: { balance: modeOf("balance"), failover: modeOf("failover"), power: modeOf("power") },
-    verdicts,
   });
 }

@@ -6,7 +6,7 @@
  */
 import { vi } from "vitest";
 import { Service } from "@trunkline/controller";
-import type { ControlPlane } from "@trunkline/controller";
+import type { ControlPlane, ServiceOptions } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
 import { SimulatedCluster, VirtualClock, oneSwitch } from "@trunkline/simulator";
@@ -20,6 +20,7 @@ export interface SimulatedController {
   readonly plane: ControlPlane;
   /** Lets virtual time pass for the controller and its hosts. */
   readonly pass: (ms: number) => Promise<void>;
+  readonly virtualMs: () => number;
   readonly stop: () => Promise<void>;
 }
 
@@ -40,6 +41,7 @@ export async function startController(
   epoch: string,
   vms = simulatedVms(6),
   host: Partial<HostSpec> = {},
+  failover?: ServiceOptions["failover"],
 ): Promise<SimulatedController> {
   const clock = new VirtualClock({ epoch });
   const cluster = new SimulatedCluster({
@@ -63,6 +65,7 @@ export async function startController(
     as: "service",
     observeIntervalMs: 10_000,
     maxMoves: 8,
+    failover,
     log: silentLog,
   });
   const run = runnerOf(clock);
@@ -76,6 +79,7 @@ export async function startController(
     controller,
     plane: withCallsRun(controller, run),
     pass: async (ms) => await run(clock.sleep(ms, new AbortController().signal)),
+    virtualMs: () => clock.nowMs(),
     stop: async () => await run(controller.stop(AbortSignal.abort())),
   };
 }

@@ -4,6 +4,7 @@ import { systemClock, systemRandom } from "@trunkline/adapters";
 import { problemSchema, problemType } from "@trunkline/api";
 import type { Problem } from "@trunkline/api";
 import { createLogger } from "@trunkline/config";
+import type { ServiceOptions } from "@trunkline/controller";
 import type { Role } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import type { HostSpec, VmSpec } from "@trunkline/simulator";
@@ -46,13 +47,15 @@ export interface FixtureOptions extends Partial<Omit<ServerOptions, "limits">> {
   readonly vms?: readonly VmSpec[];
   /** Properties of all hosts. */
   readonly host?: Partial<HostSpec>;
+  /** Default: off. */
+  readonly failover?: ServiceOptions["failover"];
 }
 
 export async function startService(options: FixtureOptions = {}): Promise<ServiceFixture> {
   const clock = movableClock();
-  const { keptEvents, limits, vms, host, ...others } = options;
+  const { keptEvents, limits, vms, host, failover, ...others } = options;
   const store = await openStore({ path: ":memory:", clock, keptEvents });
-  const { stop, ...simulated } = await startController(store, clock.timestamp(), vms, host);
+  const { stop, ...simulated } = await startController(store, clock.timestamp(), vms, host, failover);
   const lines: string[] = [];
   const stream = new Writable({
     write: (chunk: Buffer, _, done) => {

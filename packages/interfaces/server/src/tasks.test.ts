@@ -243,3 +243,26 @@ it("a planned reboot, a resumed VM and a pause of the automation are not listed 
     ["Host rebooting", false],
   ]);
 });
+
+it("lists a failover as one task, whose details have its steps, and each restarted VM once", async () => {
+  const failover = { automation: "manual", firstVms: [], startAfter: [], monitoredVms: [] } as const;
+  await using service = await startService({ failover });
+  const headers = bearer(service.tokens.operator);
+  const get = async (path: string) => await service.app.inject({ url: `/api/v1/${path}`, headers });
+  await service.pass(120_000);
+  // The store and the controller have separate clocks.
+  service.clock.pass(300_000);
+  service.cluster.turnOff("h2");
+  await service.pass(60_000);
+  await service.app.inject({ method: "POST", url: "/api/v1/hosts/h2/failover", headers, payload: {} });
+  await service.pass(120_000);
+  const rows = underParents(await tasksOf(service));
+  const failovers = rows.filter(({ task }) => task.title === "Restart VMs of failed host");
+  expect(failovers).toMatchObject([{ depth: 0 }]);
+  expect(rows.filter(({ task, depth }) => depth === 0 && task.object?.name.startsWith("vm-"))).toEqual([]);
+  const { children } = (await get(`tasks/${encodeURIComponent(failovers[0]?.task.id ?? "")}`)).json<{
+    children: Task[];
+  }>();
+  expect(children.map(({ object }) => object?.name)).toEqual(expect.arrayContaining(["h2", "vm-00001", "vm-00004"]));
+  expect((await get("vms?name=vm-00001")).json<{ total: number }>().total).toBe(1);
+});

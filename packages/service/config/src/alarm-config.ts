@@ -13,14 +13,14 @@ export const alarmConfig = z
       .min(5_000)
       .max(3_600_000)
       .default(60_000)
-      .describe("Time between two checks; at most 15 s with Proxmox VE or vSphere."),
+      .describe("Time after which a notification that has failed is sent again."),
     holdMs: z
       .int()
       .min(0)
       .max(86_400_000)
       .default(60_000)
       .describe(
-        "Time before an alarm, or its end, is sent. Doubled, crashed and restarted VMs, and damage by migrations that Proxmox VE or vSphere starts, are sent at once.",
+        "Time before an alarm, or its end, is sent. Failovers, doubled and crashed VMs, and damage by migrations that Proxmox VE or vSphere starts, are sent at once.",
       ),
     hostCpuRatio: ratio("CPU"),
     hostMemoryRatio: ratio("memory"),

@@ -38,6 +38,8 @@ import type { PlacementFacts } from "./hosts/placement-facts.ts";
 import type { TrafficLoop } from "./traffic/traffic-loop.ts";
 import type { VmDefinitions } from "./vms/vm-definitions.ts";
 import type { VmInspector } from "./vms/vm-inspector.ts";
+import type { Problems } from "./alarms/problems.ts";
+import type { FabricAccess } from "./network/fabric-view.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -73,6 +75,8 @@ export interface Parts {
   readonly enforcer: CpuEnforcer;
   readonly loads: LoadRecord;
   readonly alarms: AlarmWatch;
+  readonly problems: Problems;
+  readonly fabric: FabricAccess;
 }
 
 /** Components start in this order, and stop in the reverse order. */
@@ -182,7 +186,14 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
         cluster.open();
       },
     },
-    { name: "observation of switches", startsIn: "service", start: () => network.start(() => cluster.own()) },
+    {
+      name: "observation of the network",
+      startsIn: "service",
+      start: () => {
+        network.start(() => cluster.own());
+        parts.fabric.known.poll();
+      },
+    },
     {
       name: "sampling of traffic",
       startsIn: "service",
@@ -242,10 +253,14 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       start: (stopped) => void recordLoads({ clock: world.clock, history: store.loads, cluster, loads, log }, stopped),
     },
     {
-      name: "alarms",
+      name: "problems and alarms",
       startsIn: "service",
-      start: () => options.alarms && alarms.start(options.alarms),
-      stop: async () => await alarms.stop(),
+      start: () => {
+        if (options.alarms === undefined) return;
+        alarms.start(options.alarms);
+        parts.problems.start();
+      },
+      stop: async () => void (await Promise.all([parts.problems.stop(), alarms.stop()])),
     },
     {
       name: "retention of finished tasks and of the audit log",

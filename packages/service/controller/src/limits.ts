@@ -1,6 +1,4 @@
 export const controllerLimits = {
-  /** Largest cluster whose hosts are read and tested regularly. Each reading runs commands on every host. */
-  watchedHosts: 64,
   /** Maximum number of common networks that are tried between two hosts. */
   sharedNetworks: 4,
   /** Maximum number of places that observe a VM. Also limits its NICs and parallel queries. */

@@ -38,7 +38,7 @@ import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
 import { Failover } from "./failover/failover.ts";
 import { settlingWorld } from "./failover/settling-world.ts";
-import { withOrder } from "./hosts/cluster-changes.ts";
+import { withFailover, withOrder } from "./hosts/cluster-changes.ts";
 import { Collector } from "./hosts/collector.ts";
 import { CutOffHosts } from "./maintenance/cut-off-hosts.ts";
 import { HostController } from "./hosts/host-controller.ts";
@@ -86,7 +86,9 @@ import type { ProcessRole } from "./concurrency/component.ts";
 import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
 import { Slowdowns } from "./alarms/slowdowns.ts";
-import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
+import { Problems } from "./alarms/problems.ts";
+import { untilSilent } from "./knowledge/silent-hosts.ts";
+import { keepViews } from "./keep-views.ts";
 import { ObservedMoves } from "./moves/managed/observed-moves.ts";
 import { PlacementFacts } from "./hosts/placement-facts.ts";
 import type { WakeFor } from "./state/wake-for.ts";
@@ -127,7 +129,7 @@ export class Service implements ControlPlane {
   readonly tasks: Tasks;
   readonly alarms: AlarmWatch;
   readonly slowdowns: Slowdowns;
-  readonly verdicts: ClusterVerdicts;
+  readonly problems: Problems;
   readonly loads = new LoadRecord();
   readonly #parts: Parts;
   readonly #role: ProcessRole;
@@ -168,11 +170,14 @@ export class Service implements ControlPlane {
       intervalMs: options.observeIntervalMs,
       limits: options.observeLimits ?? {},
       onEvents: (events) => {
+        for (const event of events)
+          if (event.kind === "host-reach" && outlivesProcess) world.knowledge.silent.note(event.host, event.reach);
         // Each command connects to the hosts again, which is no change in the cluster.
         const news = events.filter(
           (event) => outlivesProcess || event.kind !== "host-reach" || event.reach.kind !== "up",
         );
-        void eventWriter.add(news.map((event) => withOrder(event, isOff, this.updates.newest)));
+        const explained = news.map((event) => withFailover(event, intents, () => collector.current()));
+        void eventWriter.add(explained.map((event) => withOrder(event, isOff, this.updates.newest)));
       },
       onHostEvent: (host, event) => hostEvents.emit({ host, event }),
       intents,
@@ -202,7 +207,7 @@ export class Service implements ControlPlane {
     // Most components need libvirt or a shell, so they do not see the clusters of managers.
     const ownHosts = (): Snapshot => cluster.own();
     const context = (): MoveContext => ({
-      world,
+      world: untilSilent(world),
       store,
       dirtyRate,
       vlanProofs,
@@ -258,7 +263,7 @@ export class Service implements ControlPlane {
     });
     const isMigrating = (): boolean => unfinished.admitted().length > 0;
     const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => clock.timestamp(), log });
-    network.observed.listen((links) => void effects.observe(links));
+    network.observed.listen(() => void effects.observe(network.links ?? []));
     const queue = new MoveQueue({
       store,
       dirtyRate,
@@ -382,7 +387,7 @@ export class Service implements ControlPlane {
       failover,
       isAsleep,
     });
-    const inspector = new VmInspector({ world, cluster, snapshot: ownHosts, failover });
+    const inspector = new VmInspector({ world: untilSilent(world), cluster, snapshot: ownHosts, failover });
     const vms = new VmPower({
       world,
       store,
@@ -535,11 +540,10 @@ export class Service implements ControlPlane {
       log,
       snapshot: ownHosts,
       observe: async (signal) => await cluster.observe(signal),
-      descriptions: this.fabric.descriptions,
+      descriptions: this.fabric.known.descriptions,
       settings: options.network ?? noSampling,
       migrations: () => unfinished.admitted(),
     });
-    this.readiness.tested.listen(() => this.fabric.outdate());
     this.traffic = new TrafficLoop({
       world,
       log,
@@ -591,14 +595,21 @@ export class Service implements ControlPlane {
     const observing = { eventWriter, facts, collector, hosts, managed, cluster, network, questions, placements, loads };
     const { alarms: sending } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
-    const list = new AlarmList(this, alarmLoads, () => options.storeProblem?.());
+    const ownProblems = () => ({ storeProblem: options.storeProblem?.(), overload: collector.ownDelay.overload });
+    const list = new AlarmList(this, alarmLoads, ownProblems);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);
     const alarms = new AlarmWatch({ publish, list, store: store.intents, clock, log, sending, hasManagers });
     this.tasks = tasks;
     this.alarms = alarms;
-    this.slowdowns = new Slowdowns(world, this);
-    this.verdicts = new ClusterVerdicts(this);
+    this.slowdowns = new Slowdowns(untilSilent(world), this);
+    this.problems = new Problems({
+      plane: this,
+      returnable: () => returns.afterFailovers(),
+      onChange: (event) => (publish([event]), alarms.checkNow()),
+      clock,
+      log,
+    });
     this.#parts = {
       ...withTasks,
       ...observing,
@@ -612,6 +623,8 @@ export class Service implements ControlPlane {
       inspector,
       storage,
       alarms,
+      problems: this.problems,
+      fabric: this.fabric,
       enforcer,
       traffic: this.traffic,
       readiness: this.readiness,
@@ -627,11 +640,7 @@ export class Service implements ControlPlane {
     hostEvents.listen(({ host, event }) => definitions.heard(host, event));
     hostEvents.listen(({ host, event }) => failover.onHostEvent(host, event));
     definitions.imagesChanged.listen(({ id, host }) => failover.disks.outdate(host, id));
-    world.knowledge.networks.changed.listen(() => {
-      this.fabric.outdate();
-      alarms.checkNow();
-    });
-    failover.audits.worsened.listen(() => alarms.checkNow());
+    keepViews({ ...this.#parts, world, events: store.events, hostEvents, moveEvents, unfinished });
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
     const observedMoves = new ObservedMoves({ world, journal: store.journal, unfinished, log });

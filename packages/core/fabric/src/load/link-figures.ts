@@ -32,8 +32,6 @@ export interface NetworkNow {
   /** VMs that are on another host than in the fabric, for example during a replay. */
   readonly placement: Placement;
   readonly streams: readonly Stream[];
-  /** False during a replay, whose migrations are not in the port counters. */
-  readonly isNow: boolean;
 }
 
 interface RunningMove {
@@ -48,7 +46,7 @@ export const streamsOf = (moves: readonly RunningMove[]): readonly Stream[] =>
 
 export function linksOnMap(
   index: FabricIndex,
-  { placement = new Map(), streams = [], isNow = true }: Partial<NetworkNow> = {},
+  { placement = new Map(), streams = [] }: Partial<NetworkNow> = {},
 ): readonly LinkOnMap[] {
   const arrived = [...placement].map(([endpoint, target]) => ({ endpoint, target }));
   const loads = new Map(linkLoads(index, { arrived }).links.map((load) => [keyOf(load.link, load.from), load]));
@@ -64,10 +62,10 @@ export function linksOnMap(
       // Migrations report their rates at different moments, so the sum can exceed the capacity while their shares change.
       const moves = reported && Math.min(reported, capacityBps ?? Infinity);
       const others = load?.isBaseUnknown === true ? undefined : load?.afterBps;
-      // The counters include a running migration, unless it has just started.
-      const isCounted = isNow && link.measured !== undefined;
       const bps =
-        others === undefined ? (moves ?? null) : isCounted ? Math.max(others, moves ?? 0) : others + (moves ?? 0);
+        others === undefined
+          ? (moves ?? null)
+          : Math.max(others, Math.min(others + (moves ?? 0), capacityBps ?? Infinity));
       return {
         bps,
         ratio: bps === null || capacityBps === undefined ? null : bps / capacityBps,
@@ -84,6 +82,16 @@ export function linksOnMap(
       bToA: oneWay(link.b.device),
     };
   });
+}
+
+/** Returns which share of a migration's data crosses a link from one of its ends. */
+export function memoryShares(
+  index: FabricIndex,
+  { source, target }: Pick<Stream, "source" | "target">,
+): (link: string, from: string) => number {
+  const crossings = possibleCrossings(memoryPath(index, source, target));
+  const shares = new Map(crossings.map(({ link, from, share }) => [keyOf(link, from), share]));
+  return (link, from) => shares.get(keyOf(link, from)) ?? 0;
 }
 
 export interface BusyLink {

@@ -8,6 +8,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { linkId } from "../migration-path.ts";
 import type { FabricEnd } from "../ports.ts";
+import { otherTrafficBps } from "@trunkline/model";
 
 export interface LinkDirection {
   readonly link: string;
@@ -72,7 +73,7 @@ function makeTable(index: FabricIndex): LinkTable {
 function directionOf(index: FabricIndex, { id, link, near, far, capacityBps }: LinkView): LinkDirection {
   const bundle = bundleOf(index.device(near.device), index.port(near)?.lag, near);
   const moveBudgetBps = link.moveBudget?.rateBps;
-  const measuredBps = (near === link.a ? link.measured?.fromABps : link.measured?.fromBBps) ?? undefined;
+  const measuredBps = otherTrafficBps(link.measured, near === link.a);
   return {
     link: id,
     from: near.device,

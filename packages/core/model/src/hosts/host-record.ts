@@ -86,11 +86,13 @@ export interface NetworkLoss {
   readonly worksSince: string | null;
 }
 
-/** VMs that left the host because of maintenance. */
+/** VMs that left the host because of maintenance or a failover. */
 export interface AwayVms {
   readonly host: HostName;
-  /** End of the maintenance, ISO 8601. */
+  /** End of the maintenance or the failure, ISO 8601. */
   readonly since: string;
   readonly vms: readonly AwayVm[];
   readonly batch?: BatchId;
+  /** The task of the failover. Absent: the VMs left for maintenance. */
+  readonly failover?: string;
 }

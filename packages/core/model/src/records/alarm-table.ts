@@ -46,7 +46,7 @@ export const alarmTable = [
   {
     kind: "vm-restarted",
     severity: "warning",
-    when: "failover has restarted a VM on another host, and its failed host has not returned. `status` and the Overview show the restarts of one host as one incident",
+    when: "failover has restarted VMs, and their failed host has neither returned nor its own alarm",
   },
   {
     kind: "vm-unprotected",
@@ -69,9 +69,14 @@ export const alarmTable = [
     when: "a controller cannot write its store, or the store's disk has less than 1 MiB free. It starts no migration, and [failover is at risk](../tasks/recover.md#a-full-disk-on-the-controller)",
   },
   {
+    kind: "controller-overloaded",
+    severity: "warning",
+    when: "the controller could not work for more than half of the last minute. It then waits longer before it calls a host unreachable",
+  },
+  {
     kind: "host-silent",
     severity: "critical",
-    when: "a host is unreachable, except in standby or while it reboots for an update. Only a warning if no VM ran there until then",
+    when: "a host is unreachable, except in standby or while it reboots for an update. Only a warning if no VM ran there, or all have restarted. A [failover](../tasks/set-up-failover.md) is this one alarm, sent at once",
   },
   {
     kind: "host-cut-off",
@@ -134,7 +139,7 @@ export const alarmTable = [
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but its [verdict](../tasks/set-up-failover.md#check-which-vms-would-restart) is `Warning`",
+    when: "failover is automatic, but its [verdict](../tasks/set-up-failover.md#check-which-vms-would-restart) is `Warning` for another reason than `vm-unprotected`",
   },
   {
     kind: "host-quarantined",

@@ -16,7 +16,7 @@ export const alarmSchema = record("Alarm", {
   why: z.string(),
   since: timestamp.nullable().describe("Start of the condition. null: unknown."),
   host: hostNameText.optional(),
-  failedHost: hostNameText.optional().describe("Only for `vm-restarted`: the host whose failure caused the restart."),
+  failedHost: hostNameText.optional().describe("Set from the start of a failover: the host that has failed."),
   vm: vmIdText.optional(),
   vms: z.array(z.string()).optional().describe("Names of the VMs that the alarm concerns. Absent: none."),
   devices: z.array(z.string()).optional().describe("Hosts and switches of a network fault. Absent: none."),

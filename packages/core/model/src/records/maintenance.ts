@@ -41,7 +41,7 @@ export const maintenanceFields = {
   progress: planProgressSchema
     .nullable()
     .describe("Progress of the evacuation, or of the VMs' return. null: neither is running."),
-  away: z.array(awayVmSchema).describe("VMs that left the host because of maintenance and can return."),
+  away: z.array(awayVmSchema).describe("VMs that left the host because of maintenance or a failover and can return."),
   returning: batchSchema.nullable().describe("The last batch that moved VMs back to the host after this maintenance."),
   movedDisks: z.array(movedDiskSchema).optional().describe("Disks that do not return with their VMs."),
 };

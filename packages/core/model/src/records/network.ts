@@ -38,6 +38,11 @@ const bitsPerSecond = z
 const measuredLoad = z.object({
   fromABps: bitsPerSecond,
   fromBBps: bitsPerSecond,
+  migrationsFromABps: z
+    .number()
+    .optional()
+    .describe("The part of `fromABps` that Trunkline's migrations sent. Absent: none."),
+  migrationsFromBBps: z.number().optional().describe("The same for `fromBBps`."),
   measuredAt: timestamp.describe("Time of the older reading of both directions."),
   since: timestamp.optional().describe("The rates contain no traffic from before this time."),
   ...lossRatios,

@@ -42,10 +42,11 @@ export interface DiskUse extends RecordOf<typeof diskUseSchema> {}
 const silentHost = z.object({ host: hostNameText, why: z.string(), isInStandby: z.literal(true).optional() });
 export interface SilentHost extends RecordOf<typeof silentHost> {}
 const silent = z.array(silentHost).describe("Hosts that did not answer. Their pools and disks are missing.");
+const readAt = timestamp.optional().describe("Time of the oldest reading of a host.");
 
-export const storagePoolListSchema = z.object({ items: z.array(storagePoolSchema), silent });
+export const storagePoolListSchema = z.object({ items: z.array(storagePoolSchema), silent, readAt });
 export interface StoragePoolList extends RecordOf<typeof storagePoolListSchema> {}
-export const diskUseListSchema = z.object({ items: z.array(diskUseSchema), silent });
+export const diskUseListSchema = z.object({ items: z.array(diskUseSchema), silent, readAt });
 export interface DiskUseList extends RecordOf<typeof diskUseListSchema> {}
 
 export const leftoverStatusSchema = record("LeftoverStatus", {

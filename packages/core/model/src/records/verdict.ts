@@ -16,6 +16,10 @@ export interface StatusVerdict extends RecordOf<typeof verdictSchema> {}
 export const clusterVerdictSchema = record("ClusterVerdict", {
   subject: z.enum(["failover-capacity", "failover-protection", "network", "updates"]),
   ...fields,
+  isListed: z
+    .boolean()
+    .optional()
+    .describe("The list of problems contains the reason, so a screen need not repeat it."),
 });
 export interface ClusterVerdict extends RecordOf<typeof clusterVerdictSchema> {}
 

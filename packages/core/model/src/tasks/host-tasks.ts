@@ -75,6 +75,8 @@ const standbyTexts = {
   checking: "Checking the network",
 } as const;
 
+export const failoverTaskId = ({ host, silentSince }: HostFailure): string => taskId("failover", host, silentSince);
+
 /** A failover lasts from the order to turn the host off until no VM waits for its restart. */
 export function openFailoverTask(
   failure: HostFailure | undefined,
@@ -85,7 +87,7 @@ export function openFailoverTask(
   const { restarted, all } = restartCounts(failure, restarts);
   return newTask(
     {
-      id: taskId("failover", host, silentSince),
+      id: failoverTaskId(failure),
       kind: "failover",
       actor: proof?.by === "person" ? proof.name : "trunkline",
       title: "Restart VMs of failed host",

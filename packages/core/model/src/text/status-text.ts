@@ -1,11 +1,15 @@
 import { isInStandby } from "../hosts/in-standby.ts";
-import type { Alarm } from "../records/alarm.ts";
+import type { ClusterProblem } from "../records/problem.ts";
 import type { HostObservation } from "../records/host.ts";
 import type { StatusVerdict } from "../records/verdict.ts";
 import { countText } from "./count-text.ts";
 
 /** Says "no problems" only if every check that is on has passed. */
-export function problemsText(problems: readonly Pick<Alarm, "severity">[], verdicts: readonly StatusVerdict[]): string {
+export function problemsText(
+  all: readonly Pick<ClusterProblem, "severity">[],
+  verdicts: readonly StatusVerdict[],
+): string {
+  const problems = all.filter(({ severity }) => severity !== "info");
   const critical = problems.filter(({ severity }) => severity === "critical").length;
   const counts = [
     ...(critical > 0 ? [countText(critical, "critical problem")] : []),

@@ -10,7 +10,7 @@ import { admit } from "../admission/admit.ts";
 import type { MoveInFlight } from "../admission/admit.ts";
 import { queued } from "./queued-step.ts";
 import type { QueuedStep } from "./queued-step.ts";
-import { grouped } from "@trunkline/model";
+import { grouped, otherTrafficBps } from "@trunkline/model";
 import { rateBeside } from "../rates/link-yield.ts";
 import { sumOf } from "../sum-of.ts";
 
@@ -135,7 +135,7 @@ function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinde
 /** The rate that the limiter of running moves will allow beside the measured traffic. */
 function roomBps({ link: { a, capacityBps, measured }, from }: PathLink): number {
   if (capacityBps === undefined) return Infinity;
-  return rateBeside(capacityBps, (a.device === from ? measured?.fromABps : measured?.fromBBps) ?? 0);
+  return rateBeside(capacityBps, otherTrafficBps(measured, a.device === from) ?? 0);
 }
 
 const aloneBps = ({ bytes, totalMs }: Prediction): number => Math.max(1, (bytes * 8 * 1000) / Math.max(1, totalMs));

@@ -1,5 +1,5 @@
-/** VMs that left a host because of maintenance, and which of them can return. Pure. */
-import { holdsMemory } from "@trunkline/model";
+/** VMs that left a host because of maintenance or a failover, and which of them can return. Pure. */
+import { failoverTaskId, holdsMemory } from "@trunkline/model";
 import type { AwayVm, AwayVms, HostRecord, Snapshot } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
@@ -25,6 +25,15 @@ export function withAwayVms(record: HostRecord, at: string): HostRecord {
   const earlier = isCurrent(record.away, at) ? record.away.vms.filter(({ vm }) => !known.has(vm)) : [];
   const vms = [...left, ...earlier];
   return { ...record, away: vms.length === 0 ? undefined : { host, since: at, vms } };
+}
+
+/** Remembers a VM that the failover of this host has restarted on another one. */
+export function withRestartedVm(record: HostRecord, restarted: AwayVm, at: string): HostRecord {
+  const { host, failure, away } = record;
+  if (failure === undefined) return record;
+  const failover = failoverTaskId(failure);
+  const earlier = away?.failover === failover ? away.vms.filter(({ vm }) => vm !== restarted.vm) : [];
+  return { ...record, away: { host, since: at, failover, vms: [...earlier, restarted] } };
 }
 
 const isCurrent = (away: AwayVms | undefined, at: string): away is AwayVms =>

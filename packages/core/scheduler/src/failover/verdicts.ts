@@ -74,14 +74,14 @@ export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
     return badVerdict(
       `a user must confirm a failure of ${listText(unproven, "or")}: no power control or lease proves it`,
     );
-  const [first] = unprotected;
-  if (first !== undefined)
-    return badVerdict(
-      `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: ${commandLine`trunkline failover explain ${first.host}`}`,
-    );
+  if (unprotected.length > 0) return badVerdict(unprotectedText(unprotected));
   const unknown = hostsWithUnknownVms(snapshot);
   if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
-  const unfenced = protection.find(({ host, fenceProblem }) => fenceProblem !== undefined && up.has(host));
+  // An evacuation is ordered work. Its host is not fenced until it is empty.
+  const emptied = snapshot.hosts.flatMap(({ name, maintenance }) => (maintenance === "entering" ? [name] : []));
+  const unfenced = protection.find(
+    ({ host, fenceProblem }) => fenceProblem !== undefined && up.has(host) && !emptied.includes(host),
+  );
   if (unfenced !== undefined) return badVerdict(unfencedText(unfenced));
   const down = facts.restarts.filter(({ phase }) => phase !== "running");
   const stuck = down.filter(({ phase }) => phase === "held" || phase === "given-up");
@@ -99,11 +99,20 @@ export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
     isFencingUntested === true && up.has(host) ? host : [],
   );
   if (untested.length > 0) return notChecked(`the other hosts have not pinged ${listText(untested)} yet`);
+  if (protection.some(({ host, fenceProblem }) => fenceProblem !== undefined && emptied.includes(host)))
+    return notChecked(`until the evacuation of ${listText(emptied)} ends, a user must confirm a failure there`);
   if (doubt !== null) return notChecked(doubt);
   if (unread.length > 0) return notChecked(`the disks of ${listText(unread)} have not been read yet`);
   return goodVerdict(
     `a failover starts automatically${typeof facts.caveat === "string" ? `; but ${facts.caveat}` : ""}`,
   );
+}
+
+export function unprotectedText(unprotected: readonly UnprotectedVm[]): string {
+  const [first] = unprotected;
+  if (first === undefined) return "";
+  const explain = commandLine`trunkline failover explain ${first.host}`;
+  return `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: ${explain}`;
 }
 
 const namesOf = (vms: readonly { readonly name: string }[]): string => listText(vms.map(({ name }) => name));

@@ -21,7 +21,7 @@ import {
   withHold,
   withoutHold,
 } from "./record.ts";
-import { endsMaintenance } from "@trunkline/model";
+import { failoverTaskId, endsMaintenance } from "@trunkline/model";
 
 export type RecordPart =
   | "evacuation"
@@ -167,6 +167,12 @@ export function recordEvents(before: HostRecord, after: HostRecord, at: string, 
     );
   // Silent hosts often answer again before anything happens.
   if (failure !== undefined && failure.phase !== before.failure?.phase && failure.phase !== "silent")
-    events.push({ kind: "host-failure", host, phase: failure.phase, why: failure.why });
+    events.push({
+      kind: "host-failure",
+      host,
+      phase: failure.phase,
+      why: failure.why,
+      stepOf: failoverTaskId(failure),
+    });
   return events;
 }

@@ -1,7 +1,6 @@
-import { alarmSchema } from "@trunkline/model/records";
+import { alarmSchema, problemListSchema } from "@trunkline/model/records";
 import {
   acknowledgeBody,
-  alarmListSchema,
   alarmMailBody,
   alarmMailSchema,
   alarmTestSchema,
@@ -16,8 +15,8 @@ export const alarmOperations = operationsOf({
     path: "/api/v1/alarms",
     role: "viewer",
     acts: "no",
-    summary: "Lists the active alarms, most severe first.",
-    answers: { 200: alarmListSchema },
+    summary: "Lists the active alarms, all problems and the verdicts, most severe first.",
+    answers: { 200: problemListSchema },
     errors: [],
   },
   "alarms.acknowledge": {

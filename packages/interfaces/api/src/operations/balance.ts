@@ -8,6 +8,7 @@ export const balanceOperations = operationsOf({
     path: "/api/v1/balance",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Recommends migrations that balance the load, with the benefit of each. Starts no migration.",
     query: balanceQuery,
     answers: { 200: balancePlanSchema },

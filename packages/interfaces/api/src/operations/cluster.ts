@@ -58,6 +58,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name/profile",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Reads network, storage and equipment of a host, with the source of each value.",
     params: hostParams,
     answers: { 200: hostProfileSchema },
@@ -68,6 +69,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name/system",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Reads the CPU model and the boot time of a host, and whether it runs Cockpit.",
     params: hostParams,
     answers: { 200: hostSystemSchema },
@@ -78,6 +80,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name/updates",
     role: "operator",
     acts: "no",
+    asksHosts: true,
     summary:
       "Refreshes the package lists of a host, and returns waiting updates and reasons to reboot. Installs nothing.",
     params: hostParams,
@@ -163,6 +166,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name/compatibility/:other",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Checks which VMs of a host another host could take, and lists the obstacles. Reads both hosts.",
     params: z.strictObject({ name: hostRef, other: hostRef }),
     answers: { 200: compatibilitySchema },
@@ -173,6 +177,7 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/cpu-baseline",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Finds the best CPU model that hosts share, and the VMs that are tied to some of them. Reads the hosts.",
     query: z.strictObject({
       hosts: plainText(hostListChars)

@@ -4,6 +4,7 @@ import { unknownSwitchesAnswer } from "../switches.ts";
 import { operationsOf } from "../operation.ts";
 import { linkHistorySchema, trafficStatusSchema } from "@trunkline/model/records";
 import { linkHistoryQuery } from "../loads.ts";
+import { freshQuery } from "../paging.ts";
 
 export const fabricOperations = operationsOf({
   "fabric.show": {
@@ -13,6 +14,7 @@ export const fabricOperations = operationsOf({
     acts: "no",
     summary:
       "Returns the network: the fabric document, merged with the current ports of the switches and the locations of the VMs.",
+    query: freshQuery,
     answers: { 200: fabricAnswer },
     errors: ["service.unavailable"],
   },
@@ -21,6 +23,7 @@ export const fabricOperations = operationsOf({
     path: "/api/v1/fabric/tests",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Tests with packets which networks reach which hosts, and then returns the network. Takes up to a minute.",
     answers: { 200: fabricAnswer },
     errors: ["service.unavailable"],
@@ -30,6 +33,7 @@ export const fabricOperations = operationsOf({
     path: "/api/v1/fabric/observations",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Reads what switches and hosts observe of the network, and returns the fabric document for comparison.",
     query: observationQuery,
     answers: { 200: observationAnswer },

@@ -4,6 +4,7 @@ import { confirmOffBody, leaseBody, retryBody } from "../failover.ts";
 import { hostRef, plainText } from "../names.ts";
 import { limits } from "../limits.ts";
 import { operationsOf } from "../operation.ts";
+import { freshQuery } from "../paging.ts";
 
 const hostParams = z.strictObject({ name: hostRef });
 const vmParams = z.strictObject({ vm: plainText(limits.nameChars).describe("Name or UUID of the VM.") });
@@ -15,6 +16,7 @@ export const failoverOperations = operationsOf({
     role: "viewer",
     acts: "no",
     summary: "Lists failed hosts and the restarts of their VMs.",
+    query: freshQuery,
     answers: { 200: failoverStatusSchema },
     errors: [],
   },
@@ -23,6 +25,7 @@ export const failoverOperations = operationsOf({
     path: "/api/v1/hosts/:name/failover",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Returns where the VMs of a host would restart if the host failed now.",
     params: hostParams,
     answers: { 200: failoverSchema },

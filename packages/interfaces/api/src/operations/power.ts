@@ -31,6 +31,7 @@ export const powerOperations = operationsOf({
     path: "/api/v1/hosts/:name/power/preview",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Previews putting a host into standby: the effects, and the reasons against it. Changes nothing.",
     params: hostParams,
     query: standbyPreviewQuery,

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { diskUseListSchema, storagePlanSchema, storagePoolListSchema } from "@trunkline/model/records";
 import { operationsOf } from "../operation.ts";
 import { diskListQuery, leftoverListSchema, leftoverParams, storageDrainBody } from "../storage.ts";
+import { freshQuery } from "../paging.ts";
 
 export const storageOperations = operationsOf({
   "storage.pools": {
@@ -9,7 +10,8 @@ export const storageOperations = operationsOf({
     path: "/api/v1/storage/pools",
     role: "viewer",
     acts: "no",
-    summary: "Lists the storage pools of all hosts with their free space, the fullest first. Reads the hosts.",
+    summary: "Lists the storage pools of all hosts with their free space, the fullest first.",
+    query: freshQuery,
     answers: { 200: storagePoolListSchema },
     errors: [],
   },
@@ -18,8 +20,7 @@ export const storageOperations = operationsOf({
     path: "/api/v1/storage/disks",
     role: "viewer",
     acts: "no",
-    summary:
-      "Lists the disks of all VMs with their storage pool and other VMs that use the same image. Reads the hosts.",
+    summary: "Lists the disks of all VMs with their storage pool and other VMs that use the same image.",
     query: diskListQuery,
     answers: { 200: diskUseListSchema },
     errors: ["vm.unknown", "vm.ambiguous"],
@@ -29,6 +30,7 @@ export const storageOperations = operationsOf({
     path: "/api/v1/storage/balance",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Returns disk moves that keep storage pools from filling up. Reads the hosts.",
     answers: { 200: storagePlanSchema },
     errors: [],
@@ -57,6 +59,7 @@ export const storageOperations = operationsOf({
     path: "/api/v1/storage/leftovers",
     role: "viewer",
     acts: "no",
+    asksHosts: true,
     summary: "Lists files that moves left behind, and reasons to keep them. Reads the hosts.",
     answers: { 200: leftoverListSchema },
     errors: [],

@@ -44,6 +44,7 @@ export const switchOperations = operationsOf({
     path: "/api/v1/switches/:name/test",
     role: "operator",
     acts: "no",
+    asksHosts: true,
     summary: "Reads a switch, and lists the data that it hides.",
     params,
     answers: { 200: switchTestSchema },

@@ -1,14 +1,7 @@
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
-import {
-  indexFabric,
-  linksOnMap,
-  streamsOf,
-  trafficProblems,
-  withTraffic,
-  withTrafficWarning,
-} from "@trunkline/fabric";
-import { connectedText, countText, incidentsOf, nextStep, problemsText } from "@trunkline/model";
+import { connectedText, countText, nextStep, problemsIn, problemsText } from "@trunkline/model";
+import type { ClusterProblem } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
@@ -17,7 +10,8 @@ import { colours } from "../output/colours.ts";
 import { paragraphs } from "../output/lines.ts";
 import type { Lines } from "../output/lines.ts";
 import { printJson, printText } from "../output/print.ts";
-import { nextStepLines, verdictLine } from "../output/verdict-text.ts";
+import { ageLines } from "../output/units.ts";
+import { healthLine, nextStepLines } from "../output/verdict-text.ts";
 
 export function addStatusCommand(program: Command): void {
   program
@@ -29,7 +23,7 @@ export function addStatusCommand(program: Command): void {
         const { hosts, vms } = await freshSnapshot(access);
         const status = await readStatus(access.client);
         const running = vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen).length;
-        const problems = problemsText(problemsOf(status), status.verdicts);
+        const problems = problemsText(status.problems, status.verdicts);
         const summary = `${problems}; ${connectedText(hosts)}; ${countText(running, "VM")} running`;
         if (options.json === true) printJson({ summary, ...status });
         else printText(statusText(summary, status, access.isEmbedded));
@@ -39,33 +33,36 @@ export function addStatusCommand(program: Command): void {
 
 async function readStatus(client: Client) {
   const call = { signal: requestTimeout("long") };
-  const { fabric } = await client.call("fabric.show", {}, call);
-  const { items: alarms, verdicts = [] } = await client.call("alarms.list", {}, call);
-  const { items: steps } = await client.call("automation.checklist", {}, call);
-  const { items: moves } = await client.call("moves.list", { query: { isOver: false, limit: 100 } }, call);
-  const index = indexFabric(withTraffic(fabric));
-  const traffic = trafficProblems(index, linksOnMap(index, { streams: streamsOf(moves) }));
+  const [list, { items: steps }] = await Promise.all([
+    client.call("alarms.list", {}, call),
+    client.call("automation.checklist", {}, call),
+  ]);
+  const problems = problemsIn(list);
   return {
-    alarms,
-    trombones: traffic.filter(({ kind }) => kind === "trombone"),
-    busyLinks: traffic.filter(({ kind }) => kind !== "trombone"),
-    verdicts: verdicts.map((one) => (one.subject === "network" ? withTrafficWarning(one, traffic) : one)),
+    problems,
+    alarms: list.items,
+    trombones: problems.filter(({ kind, isAlarm }) => kind === "trombone" && !isAlarm),
+    busyLinks: problems.filter(({ kind }) => kind === "busy-link"),
+    verdicts: list.verdicts ?? [],
+    networkReadAt: list.networkReadAt,
     nextStep: nextStep(steps) ?? null,
   };
 }
 
 type Status = Awaited<ReturnType<typeof readStatus>>;
 
-const problemsOf = ({ alarms, trombones, busyLinks }: Status) => [...incidentsOf(alarms), ...trombones, ...busyLinks];
+const marks = { critical: colours.red("critical"), warning: colours.yellow("warning "), info: "note    " } as const;
 
-const marks = { critical: colours.red("critical"), warning: colours.yellow("warning ") } as const;
+function problemLines({ severity, title, why, action: { fix, command } }: ClusterProblem): Lines {
+  const step = fix === undefined ? (command ?? []) : `Fix: ${fix}`;
+  return [`  ${marks[severity]}  ${title}`, [why, step].flat().map((line) => `            ${line}`)];
+}
 
 function statusText(summary: string, status: Status, isEmbedded: boolean): Lines {
-  const { verdicts, nextStep: step } = status;
-  const problems = problemsOf(status);
+  const { problems, verdicts, networkReadAt, nextStep: step } = status;
   return paragraphs([
-    [colours.bold(summary), problems.map(({ severity, title, why }) => `  ${marks[severity]}  ${title}: ${why}`)],
-    verdicts.map((one) => verdictLine(one.subject, one)),
+    [colours.bold(summary), problems.map(problemLines)],
+    [verdicts.map(healthLine), ageLines("The network", networkReadAt)],
     [
       isEmbedded ? "No controller runs. Settings and automation need one: trunkline serve --detach" : [],
       problems.some(({ severity }) => severity === "critical") ? [] : nextStepLines(step ?? undefined),

@@ -76,7 +76,7 @@ const problemsLeftText = (count: number): string =>
   `${countText(count, "critical problem")} left; show them with: trunkline network check`;
 
 async function fabricOf({ client }: Access): Promise<Fabric> {
-  return (await client.call("fabric.show", {}, { signal: requestTimeout("long") })).fabric;
+  return (await client.call("fabric.show", { query: { fresh: true } }, { signal: requestTimeout("long") })).fabric;
 }
 
 /**

@@ -10,6 +10,8 @@ import { adapterLimits } from "@trunkline/adapters";
 
 export interface FabricOptions extends GlobalOptions {
   readonly file?: string;
+  /** false uses the last regular reading of a controller. Default: reads the network. */
+  readonly fresh?: boolean;
 }
 
 export const openFabric = async (options: FabricOptions): Promise<Fabric> => (await openWithGaps(options)).fabric;
@@ -20,7 +22,9 @@ export async function openWithGaps(
 ): Promise<NetworkGaps & { readonly fabric: Fabric }> {
   if (options.file !== undefined) return { fabric: readFabricFile(options.file) };
   const answer = await withClient(options, { acts: false }, async ({ client }) => {
-    return await client.call(operation, {}, { signal: requestTimeout("long") });
+    const call = { signal: requestTimeout("long") };
+    if (operation === "fabric.test") return await client.call(operation, {}, call);
+    return await client.call(operation, { query: { fresh: options.fresh ?? true } }, call);
   });
   for (const { device, why } of answer.silent) note(`${device} could not be read: ${why}`);
   if (answer.documentProblem !== null) note(`the fabric document was ignored: ${answer.documentProblem}`);

@@ -1,6 +1,6 @@
 import { countText, tableLines } from "@trunkline/model";
 import type { DiskUse, LeftoverStatus, SilentHost, StoragePlan, StoragePool } from "@trunkline/model";
-import { percent, size } from "./units.ts";
+import { ageLines, percent, size } from "./units.ts";
 import type { Lines } from "./lines.ts";
 
 export function storageListText(pools: readonly StoragePool[]): Lines {
@@ -74,8 +74,10 @@ export function storagePlanText({ moves, stays, problems, requested, removesOld 
   return [...lines, old, ...(requested.length === 0 ? [] : ["follow the disk moves with: trunkline migration list"])];
 }
 
-export const silentLines = (silent: readonly SilentHost[]): readonly string[] =>
-  silent.map(
+export const silentLines = (silent: readonly SilentHost[], readAt?: string): readonly string[] => [
+  ...silent.map(
     ({ host, why, isInStandby }) =>
       `${host} is missing in this list, because ${isInStandby === true ? why : `it is unreachable: ${why}`}`,
-  );
+  ),
+  ...ageLines("The storage", readAt, "; --fresh reads it now"),
+];

@@ -59,3 +59,11 @@ export function ago(at: string | null | undefined, now: string): string {
 export function factLines(rows: readonly (readonly [string, string | undefined])[], width = 16): readonly string[] {
   return rows.flatMap(([label, value]) => (value === undefined ? [] : [`  ${label.padEnd(width)}  ${value}`]));
 }
+
+/** A younger reading needs no remark. */
+const notableAgeMs = 30_000;
+
+export function ageLines(subject: string, readAt: string | undefined, advice = ""): readonly string[] {
+  const ageMs = readAt === undefined ? 0 : Date.now() - Date.parse(readAt);
+  return ageMs < notableAgeMs ? [] : [`${subject} was read ${duration(ageMs)} ago${advice}.`];
+}

@@ -14,6 +14,12 @@ export const titledVerdict = ({ title, ...verdict }: StatusVerdict & { readonly 
 export const verdictLine = (subject: ClusterVerdict["subject"], verdict: StatusVerdict): string =>
   titledVerdict({ ...verdict, title: verdictSubjects[subject] });
 
+/** Leaves out a reason that the list of problems has already given. */
+export const healthLine = (verdict: ClusterVerdict): string =>
+  verdict.isListed === true
+    ? `${verdictSubjects[verdict.subject]}: ${colourOf(verdict)(verdictLabel(verdict))}, see above`
+    : verdictLine(verdict.subject, verdict);
+
 export function stepLines(step: AutomationStep): readonly string[] {
   const { state, command, alternative } = step;
   const commands = [`  ${command}`, ...(alternative === undefined ? [] : [`  or: ${alternative.command}`])];

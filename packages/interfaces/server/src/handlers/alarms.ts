@@ -4,7 +4,7 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 import { changesOf, secretChange } from "../changed-values.ts";
 
 export function alarmHandlers({
-  plane: { alarms, verdicts },
+  plane: { alarms, problems },
   settings,
   mailInFile,
 }: HandlerContext): HandlersOf<"alarms"> {
@@ -30,10 +30,7 @@ export function alarmHandlers({
     throw new TrunklineError("setting.fixed", "this controller was started without changeable settings");
   };
   return {
-    "alarms.list": async ({ signal }) => ({
-      status: 200,
-      body: { items: await alarms.list(signal), verdicts: await verdicts.list() },
-    }),
+    "alarms.list": async ({ signal }) => ({ status: 200, body: await problems.list(signal) }),
     "alarms.acknowledge": async ({ body: { id, comment }, caller, signal }) => ({
       status: 200,
       body: await alarms.acknowledge(id, caller.actor, comment, signal),

@@ -113,7 +113,9 @@ export function clusterHandlers({
     },
     "snapshot.show": async ({ query, signal }) => ({
       status: 200,
-      body: query.fresh ? await plane.cluster.refresh(signal) : plane.cluster.snapshot(),
+      body: plane.failover.withoutOldCopies(
+        query.fresh ? await plane.cluster.refresh(signal) : plane.cluster.snapshot(),
+      ),
     }),
     "automation.checklist": async () => ({
       status: 200,

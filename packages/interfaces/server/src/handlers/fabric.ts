@@ -5,19 +5,20 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
   const { plane } = context;
-  const show = async (signal: AbortSignal) => {
-    const { fabric, silent, documentProblem, matrix } = await plane.fabric.readWithHosts(signal);
+  const show = async (isFresh: boolean, signal: AbortSignal) => {
+    const answer = isFresh ? plane.fabric.readWithHosts(signal) : plane.fabric.current(signal);
+    const { fabric, silent, documentProblem, matrix, readAt } = await answer;
     const devices = [...silent].map(([device, why]) => ({ device, why }));
     return {
       status: 200,
-      body: { fabric, silent: devices, documentProblem: documentProblem ?? null, matrix },
+      body: { fabric, silent: devices, documentProblem: documentProblem ?? null, matrix, readAt },
     } as const;
   };
   return {
-    "fabric.show": async ({ signal }) => await show(signal),
+    "fabric.show": async ({ query, signal }) => await show(query.fresh, signal),
     "fabric.test": async ({ signal }) => {
       await plane.readiness.test(signal);
-      return await show(signal);
+      return await show(true, signal);
     },
     "fabric.observe": async ({ query, signal }) => {
       const { observations, silent, document } = await plane.fabric.observe(query.listenMs, signal);
@@ -25,7 +26,7 @@ export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
       return { status: 200, body: { observations, document: document ?? null, silent: devices } };
     },
     "fabric.discover": async ({ signal }) => {
-      const [statuses, { fabric }] = await Promise.all([plane.fabric.switches(signal), plane.fabric.read(signal)]);
+      const [statuses, { fabric }] = await Promise.all([plane.fabric.switches(signal), plane.fabric.current(signal)]);
       const silent = statuses.flatMap(({ name, state, why }) =>
         state === "answers" ? [] : [{ device: name, why: why ?? "the switch has not been read yet" }],
       );

@@ -2,7 +2,10 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function failoverHandlers({ plane }: HandlerContext): HandlersOf<"failover"> {
   return {
-    "failover.status": async () => ({ status: 200, body: await plane.failover.checkedStatus() }),
+    "failover.status": async ({ query }) => ({
+      status: 200,
+      body: query.fresh ? await plane.failover.checkedStatus() : plane.failover.status(),
+    }),
     "failover.show": async ({ params: { name }, signal }) => ({
       status: 200,
       body: await plane.hostPlans.failover(name, signal),

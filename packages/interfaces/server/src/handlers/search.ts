@@ -1,32 +1,15 @@
 import { isIP } from "node:net";
-import type { Fabric } from "@trunkline/fabric";
 import type { SearchHit, VmObservation } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { findAnything } from "../find-anything.ts";
-import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   /** Timeout of the search for a guest by address, including the ping that fills neighbour tables. */
   addressSearchMs: 8_000,
   addressSearchedMs: 30_000,
-  /** Maximum age of network data in searches, and maximum wait of the first search for this data. */
-  searchedNetworkMs: 30_000,
-  searchTimeoutMs: 2_000,
 } as const;
 
 export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"search"> {
-  /** Cached, because each typed character starts a search and each update queries every switch. */
-  let network: { readonly atMs: number; readonly seen: Promise<Fabric | null> } | undefined;
-  let fabric: Fabric | null = null;
-  const refreshHosts = (): void => {
-    const nowMs = clock.nowMs();
-    if (network !== undefined && nowMs - network.atMs < limits.searchedNetworkMs) return;
-    const seen = plane.fabric.read(clock.deadline(sharedLimits.questionMs)).then(
-      (answer) => (fabric = answer.fabric),
-      () => null,
-    );
-    network = { atMs: nowMs, seen };
-  };
   /** Start times of searches by address. Limits repeated searches while the user types. */
   const lookedUp = new Map<string, number>();
   const lookUp = async (address: string): Promise<void> => {
@@ -38,18 +21,13 @@ export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"se
     await plane.vms.lookUpAddress(address, clock.deadline(limits.addressSearchMs)).catch(() => undefined);
   };
   return {
-    "search.find": async ({ query: { text, limit } }) => {
-      refreshHosts();
-      // The first search waits briefly for the network. Otherwise switch ports would be missing.
-      if (fabric === null && network !== undefined)
-        await Promise.race([
-          network.seen,
-          clock.sleep(limits.searchTimeoutMs, clock.deadline(sharedLimits.questionMs)),
-        ]);
+    "search.find": async ({ query: { text, limit }, signal }) => {
+      // Without the network, the search still finds hosts and VMs.
+      const fabric = (await plane.fabric.current(signal).catch(() => undefined))?.fabric ?? null;
       const find = (): readonly SearchHit[] =>
         findAnything(
           {
-            snapshot: plane.cluster.snapshot(),
+            snapshot: plane.failover.withoutOldCopies(plane.cluster.snapshot()),
             addresses: plane.vms.addresses(),
             fabric,
             pools: plane.storage.observed().pools,

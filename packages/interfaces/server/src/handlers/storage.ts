@@ -4,9 +4,12 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function storageHandlers({ plane }: HandlerContext): HandlersOf<"storage"> {
   return {
-    "storage.pools": async ({ signal }) => ({ status: 200, body: await plane.storage.pools(signal) }),
-    "storage.disks": async ({ query: { vm, host, pool }, signal }) => {
-      const { items, silent } = await plane.storage.disks(signal);
+    "storage.pools": async ({ query, signal }) => ({
+      status: 200,
+      body: await plane.storage.pools(signal, query.fresh),
+    }),
+    "storage.disks": async ({ query: { vm, host, pool, fresh }, signal }) => {
+      const { items, silent, readAt } = await plane.storage.disks(signal, fresh);
       const id = vm === undefined ? undefined : onlyVm(plane.cluster.snapshot().vms, vm);
       const wanted = items.filter(
         (disk) =>
@@ -14,7 +17,7 @@ export function storageHandlers({ plane }: HandlerContext): HandlersOf<"storage"
           (host === undefined || disk.host === host) &&
           (pool === undefined || disk.pool === pool),
       );
-      return { status: 200, body: { items: wanted, silent } };
+      return { status: 200, body: { items: wanted, silent, readAt } };
     },
     "storage.balance": async ({ signal }) => ({
       status: 200,

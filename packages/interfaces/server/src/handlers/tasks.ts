@@ -20,12 +20,17 @@ export function taskHandlers({ plane, clock, store: { events } }: HandlerContext
   const endedMoves = new Map<number, Task>();
   const findMove = async (id: MoveId): Promise<JournalMove | undefined> =>
     await plane.moves.find(id).catch(withoutUnknown);
+  const stored = async (ids: readonly string[]) => await plane.tasks.stored(ids);
+  const sources = { events, findMove, endedMoves, stored };
+  const stepsOf = async ({ id, requestedAt: since }: TaskRecord): Promise<readonly Task[]> =>
+    (await findTasks(sources, { since, parent: id }, { before: undefined, limit: limits.children })).tasks.toReversed();
   const detailsOf = async (task: TaskRecord): Promise<TaskDetails> => {
     const family = [task];
     for (const { id, kind } of family)
       if (kind !== "move" && kind !== "disk-move" && family.length <= limits.children)
         family.push(...(await plane.tasks.children(id, limits.children + 1 - family.length)));
-    return { ...entryOf(task), children: family.slice(1).map(entryOf) };
+    const steps = task.kind === "failover" ? await stepsOf(task) : [];
+    return { ...entryOf(task), children: [...family.slice(1).map(entryOf), ...steps] };
   };
   return {
     "tasks.list": async ({ query: { limit, cursor, ...filter } }) => {
@@ -34,12 +39,6 @@ export function taskHandlers({ plane, clock, store: { events } }: HandlerContext
       const open = before === undefined && !isPast ? await plane.tasks.open(limits.openTasks) : [];
       const matches = matcherOf(filter);
       const running = open.map(entryOf).toSorted((one, other) => (one.at < other.at ? 1 : -1));
-      const sources = {
-        events,
-        findMove,
-        endedMoves,
-        stored: async (ids: readonly string[]) => await plane.tasks.stored(ids),
-      };
       const found = await findTasks(sources, filter, { before, limit });
       // A task that has ended during the search is listed with its end.
       const ended = new Set(found.tasks.map(({ id }) => id));

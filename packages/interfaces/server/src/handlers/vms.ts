@@ -1,5 +1,5 @@
 import { TrunklineError, vmId } from "@trunkline/model";
-import type { VmId } from "@trunkline/model";
+import type { Snapshot, VmId } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { entryOf, vmNames, vmPage } from "../vm-pages.ts";
 import type { VmSources } from "../vm-pages.ts";
@@ -8,22 +8,23 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
   const { vms } = plane;
   const { loads: history } = store;
   const now = (): number => Date.parse(clock.timestamp());
+  const listed = (): Snapshot => plane.failover.withoutOldCopies(plane.cluster.snapshot());
   const sources = (): VmSources => ({
     addresses: vms.addresses(),
     runningSince: (vm) => vms.runningSince(vm),
     nowMs: now(),
   });
   return {
-    "vms.list": async ({ query }) => ({ status: 200, body: vmPage(plane.cluster.snapshot(), sources(), query) }),
+    "vms.list": async ({ query }) => ({ status: 200, body: vmPage(listed(), sources(), query) }),
     "vms.names": async ({ query }) => ({
       status: 200,
-      body: { items: vmNames(plane.cluster.snapshot(), sources(), query) },
+      body: { items: vmNames(listed(), sources(), query) },
     }),
     "vms.placements": async ({ params }) => ({ status: 200, body: await vms.placements(params.id) }),
     "vms.targets": async ({ params, signal }) => ({ status: 200, body: await plane.moves.targets(params.id, signal) }),
     "vms.show": async ({ params }) => {
       const id = vmId(params.id);
-      const copies = plane.cluster.snapshot().vms.filter((vm) => vm.id === id);
+      const copies = listed().vms.filter((vm) => vm.id === id);
       if (copies.length === 0) throw noVm(id);
       const known = sources();
       return { status: 200, body: { id, copies: copies.map((copy) => entryOf(copy, known)) } };

@@ -33,6 +33,7 @@ export interface TaskFilter {
   readonly problems?: "only";
   readonly about?: string;
   readonly by?: string;
+  readonly parent?: string;
   /** All words must match. Case is ignored. */
   readonly words?: string;
   /** ISO 8601 with any offset. Includes entries at `since` and excludes entries at `until`. */
@@ -113,7 +114,7 @@ async function taskOf(
 }
 
 export function matcherOf(filter: TaskFilter): (task: Task, event?: ClusterEvent) => boolean {
-  const { kind, problems, about, by, words = "" } = filter;
+  const { kind, problems, about, by, parent, words = "" } = filter;
   const wanted = words
     .toLowerCase()
     .split(/\s+/)
@@ -122,6 +123,7 @@ export function matcherOf(filter: TaskFilter): (task: Task, event?: ClusterEvent
   const actor = by?.toLowerCase();
   return (task, event) => {
     if (kind !== undefined && task.kind !== kind) return false;
+    if (parent !== undefined && task.parent !== parent) return false;
     if (problems === "only" && !task.isProblem) return false;
     if (actor !== undefined && (task.by === null || actorText(task.by.toLowerCase()) !== actorText(actor)))
       return false;

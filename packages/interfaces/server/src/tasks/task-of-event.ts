@@ -64,6 +64,7 @@ export async function taskOfEvent(
     result: "",
     progress: null,
     durationMs: null,
+    parent: event.stepOf,
     ...part,
     at,
   };
@@ -75,6 +76,7 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
     case "move-checked":
     case "move-remark":
     case "task":
+    case "problems":
     case "evacuation":
     case "batch":
     case "bulk-task":

@@ -55,18 +55,25 @@ export function notificationFor(
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
 
-/** Two writers destroy data with every second. The alarm of a restart ends as soon as its host returns. */
+/** Two writers destroy data with every second. */
 const urgentKinds: ReadonlySet<Alarm["kind"]> = new Set([
   "vm-runs-twice",
   "disk-two-writers",
   "vm-ran-twice",
   "vm-crashed",
-  "vm-restarted",
 ]);
 
-/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. */
-const isUrgent = ({ kind, move }: Alarm): boolean =>
-  urgentKinds.has(kind) || ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
+/** A failover is no passing fault. Migrations that Trunkline did not start have no report that shows their damage. */
+const isUrgent = ({ kind, move, failedHost }: Alarm): boolean =>
+  urgentKinds.has(kind) ||
+  failedHost !== undefined ||
+  ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
+
+/** Returns the time until the next hold time ends. Infinity: nothing is held. */
+export const heldForMs = (records: readonly AlarmRecord[], at: string, holdMs: number): number =>
+  records
+    .map(({ raisedAt, endedAt }) => Date.parse(endedAt ?? raisedAt) + holdMs - Date.parse(at))
+    .reduce((least, ms) => (ms > 0 ? Math.min(least, ms) : least), Infinity);
 
 export function recordAfterSending(
   record: AlarmRecord,

@@ -1,7 +1,7 @@
 /** Collects the current alarms. If a source cannot be read, that is an alarm as well. */
 import type { Alarm, HostName, LoadSample } from "@trunkline/model";
 import { findAlarms } from "./find-alarms.ts";
-import type { LoadThresholds, StoreProblem } from "./find-alarms.ts";
+import type { AlarmSources, LoadThresholds } from "./find-alarms.ts";
 import type { ControlPlane } from "../plane/control-plane.ts";
 
 const limits = {
@@ -29,37 +29,37 @@ export interface AlarmLoads {
   readonly thresholds: LoadThresholds;
 }
 
+type OwnProblems = Pick<AlarmSources, "storeProblem" | "overload">;
+
 export class AlarmList {
   readonly #plane: Plane;
   readonly #loads: AlarmLoads;
-  readonly #storeProblem: () => StoreProblem | undefined;
+  readonly #ownProblems: () => OwnProblems;
 
-  constructor(plane: Plane, loads: AlarmLoads, storeProblem: () => StoreProblem | undefined) {
+  constructor(plane: Plane, loads: AlarmLoads, ownProblems: () => OwnProblems) {
     this.#plane = plane;
     this.#loads = loads;
-    this.#storeProblem = storeProblem;
+    this.#ownProblems = ownProblems;
   }
 
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
     const plane = this.#plane;
-    const failover = await plane.failover.checkedStatus();
-    // Both must be of one moment: otherwise a VM whose host has just fallen silent is in no alarm.
+    const network = await plane.fabric.health();
+    // All must be of one moment: otherwise a VM whose host has just fallen silent is in no alarm.
     const audit = await plane.failover.audit(signal);
-    const snapshot = plane.cluster.snapshot();
+    const [snapshot, failover] = [plane.cluster.snapshot(), plane.failover.status()];
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
-    const [unfinished, moves, diskMoves, evacuations, standbys, [updates], rules, network, ofManagers] =
-      await Promise.all([
-        plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
-        plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
-        plane.diskMoves.page({ limit: limits.alarmMoves }),
-        Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
-        Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
-        plane.updates.list(1),
-        plane.rules.list(signal),
-        plane.fabric.health(),
-        plane.managers.alarms(signal),
-      ]);
+    const [unfinished, moves, diskMoves, evacuations, standbys, [updates], rules, ofManagers] = await Promise.all([
+      plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
+      plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
+      plane.diskMoves.page({ limit: limits.alarmMoves }),
+      Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
+      Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
+      plane.updates.list(1),
+      plane.rules.list(signal),
+      plane.managers.alarms(signal),
+    ]);
     const unmatchedNames = await plane.rules.unmatchedNames();
     return findAlarms({
       snapshot,
@@ -83,7 +83,7 @@ export class AlarmList {
       rules,
       unmatchedNames,
       storage: plane.storage.observed(),
-      storeProblem: this.#storeProblem(),
+      ...this.#ownProblems(),
       findings: network.findings,
       network: network.index,
       gaps: network.gaps,

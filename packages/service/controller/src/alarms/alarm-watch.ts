@@ -1,7 +1,14 @@
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Alarm, AlarmRecord, ClusterEvent } from "@trunkline/model";
 import type { AlarmSender, Clock, Intents, ServiceLog } from "@trunkline/ports";
-import { acknowledgedRecord, alarmEvents, notificationFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
+import {
+  acknowledgedRecord,
+  alarmEvents,
+  heldForMs,
+  notificationFor,
+  recordAfterSending,
+  recordsAfter,
+} from "./alarm-changes.ts";
 import type { AlarmList } from "./alarm-list.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 
@@ -36,6 +43,10 @@ export class AlarmWatch {
   readonly #failingSince = new Map<string, string>();
   #isStarted = false;
   #isDue = false;
+  #intervalMs = 0;
+  /** When each channel that has failed is tried again. A channel that hangs must not delay every check. */
+  readonly #retryMs = new Map<string, number>();
+  #holdEndsMs = 0;
 
   constructor(options: AlarmWatchOptions) {
     this.#options = options;
@@ -43,6 +54,7 @@ export class AlarmWatch {
 
   start({ intervalMs }: AlarmSending): void {
     this.#isStarted = true;
+    this.#intervalMs = intervalMs;
     void this.#run(intervalMs);
   }
 
@@ -138,6 +150,8 @@ export class AlarmWatch {
     for (const sender of senders) {
       const notification = notificationFor(sender, records, at, holdMs);
       if (notification.raised.length + notification.ended.length === 0) continue;
+      if (this.#failingSince.has(sender.name) && clock.nowMs() < (this.#retryMs.get(sender.name) ?? 0)) continue;
+      this.#retryMs.set(sender.name, clock.nowMs() + this.#intervalMs);
       try {
         await this.#send(sender, notification);
         records = records.flatMap((record) => recordAfterSending(record, notification, sender.name) ?? []);
@@ -146,9 +160,21 @@ export class AlarmWatch {
         log.warn(`could not send alarms through ${sender.name}, trying again later: ${messageOf(error)}`);
       }
     }
+    if (senders.length > 0) this.#checkAfter(heldForMs(records, at, holdMs));
     this.#unwritten = records;
     await this.#write(written, records);
     this.#unwritten = undefined;
+  }
+
+  #checkAfter(ms: number): void {
+    const { clock } = this.#options;
+    const isCovered = this.#holdEndsMs > clock.nowMs() && this.#holdEndsMs <= clock.nowMs() + ms + 1;
+    if (!this.#isStarted || ms === Infinity || isCovered) return;
+    this.#holdEndsMs = clock.nowMs() + ms;
+    clock.sleep(ms, this.#abortController.signal).then(
+      () => this.checkNow(),
+      () => undefined,
+    );
   }
 
   channels(): readonly string[] {

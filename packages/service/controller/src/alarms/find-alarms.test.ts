@@ -265,8 +265,8 @@ it("raises alarms for leases that protect nothing, for a missing reserve, and fo
   expect(idsWith("off")).toEqual([]);
 });
 
-it("each restarted VM has its own alarm, and counts as unprotected only after a minute", () => {
-  const common = { from: "kvm1", target: "kvm2", phase: "running", since: "2026-01-02T00:00:00Z", tries: [] };
+it("the restarted VMs of a removed host are one alarm, and count as unprotected only after a minute", () => {
+  const common = { from: "kvm9", target: "kvm2", phase: "running", since: "2026-01-02T00:00:00Z", tries: [] };
   const restarts = [
     { ...common, vm, name: "app1" },
     { ...common, vm: "other", name: "app2" },
@@ -275,8 +275,7 @@ it("each restarted VM has its own alarm, and counts as unprotected only after a 
   const failover = { automation: "automatic", unprotected, verdict: { state: "bad", summary: "no room" } } as const;
   const at = (takenAt: string) => alarmTexts({ restarts, failover, snapshot: { ...snapshot, takenAt } });
   expect(at("2026-01-02T00:00:10Z")).toEqual([
-    "warning vm-restarted: app1 was restarted on kvm2",
-    "warning vm-restarted: app2 was restarted on kvm2",
+    "warning vm-restarted: 2 VMs of the failed host kvm9 restarted on other hosts",
   ]);
-  expect(at("2026-01-02T00:01:10Z")).toHaveLength(4);
+  expect(at("2026-01-02T00:01:10Z")).toHaveLength(3);
 });

@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, listText, noFindings } from "@trunkline/model";
+import { commandLine, grouped, listText, noFindings, ratioText } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -23,7 +23,7 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
-import { isOffByOrder } from "@trunkline/scheduler";
+import { isOffByOrder, isProvenOff, unprotectedText } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
 
 import { wayOutOfPause } from "../moves/paused-guests.ts";
@@ -35,6 +35,7 @@ import { auditAlarms } from "./audit-alarms.ts";
 import { matrixAlarms } from "./matrix-alarms.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
+import type { Overload } from "../hosts/own-delay.ts";
 
 const limits = {
   /** Number of load samples for the average: five minutes. */
@@ -63,7 +64,9 @@ export interface AlarmSources {
   readonly standbys: readonly HostStandby[];
   readonly updates: UpdateRun | undefined;
   readonly restarts: readonly VmRestart[];
-  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict" | "unprotected">;
+  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict" | "unprotected"> &
+    Partial<Pick<FailoverStatus, "hosts">>;
+  readonly overload?: Overload | undefined;
   readonly audit?: VmAudit;
   readonly lostAutostarts?: readonly LastSeenVm[];
   readonly secondDefinitions: readonly SecondDefinition[];
@@ -100,6 +103,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   // Power controls are not read while failover is off, so a stored problem would never end.
   const powerProblems = sources.failover?.automation === "off" ? [] : sources.powerProblems;
   const late = restarts.flatMap((restart) => notRestarted(restart, snapshot));
+  const silent = silentHosts(sources);
   const ofAudit = { at: snapshot.takenAt, restarts, notRestarted: new Set(late.map(({ vm }) => vm)) };
   const found: readonly Untitled[] = [
     ...auditAlarms(sources.audit ?? noFindings, ofAudit),
@@ -109,10 +113,11 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
     ...late,
-    ...restarts.flatMap(restartedElsewhere),
+    ...restartedWithoutHost(sources, silent),
     ...(sources.lostAutostarts ?? []).map(lostAutostart),
     ...sources.secondDefinitions.map((second) => definedTwice(second, snapshot)),
-    ...silentHosts(sources),
+    ...silent,
+    ...overloadedController(sources.overload),
     ...(sources.cutOff ?? []).map(cutOffHost),
     ...failedUpdates(sources.updates),
     ...pausedUpdates(sources.updates),
@@ -185,6 +190,7 @@ function weakFailover({ failover, snapshot, restarts, audit }: AlarmSources): re
   const { unprotected = [] } = failover;
   const lasting = unprotected.filter(({ vm }) => !fresh.has(vm));
   const isSettling = unprotected.length > 0 && lasting.length === 0;
+  const isRepeated = failover.verdict?.summary === unprotectedText(unprotected);
   const doubled = new Set(audit?.doubled.map(({ vm }) => vm));
   return [
     ...leases,
@@ -200,7 +206,9 @@ function weakFailover({ failover, snapshot, restarts, audit }: AlarmSources): re
       })),
     ...ofVerdict(capacity, failover.reserve?.verdict),
     // A manual failover is the operator's choice.
-    ...(failover.automation === "automatic" && !isSettling ? ofVerdict(protection, failover.verdict) : []),
+    ...(failover.automation === "automatic" && !isSettling && !isRepeated
+      ? ofVerdict(protection, failover.verdict)
+      : []),
   ];
 }
 
@@ -308,6 +316,8 @@ function silentHosts({
   snapshot: { hosts, vms },
   standbys,
   updates,
+  restarts,
+  failover,
   audit = noFindings,
 }: AlarmSources): readonly Untitled[] {
   const phases = new Map(standbys.map(({ host, phase }) => [host, phase]));
@@ -320,6 +330,10 @@ function silentHosts({
       ...ranThere.map((vm) => [vm.id, vm.name] as const),
       ...down.map((vm) => [vm.vm, vm.name] as const),
     ]);
+    const failure = failover?.hosts?.find(({ host }) => host === name);
+    const own = restarts.filter(({ from }) => from === name);
+    if (own.length > 0 || (affected.size > 0 && (failure?.phase === "fencing" || isProvenOff(failure))))
+      return [failedHost(name, reach, own, [...affected.values()])];
     const running = affected.size;
     const list = down.length === 0 ? "" : `; affected VMs: ${listText(down.map((vm) => vm.name))}`;
     const about = { why: `${reach.why}${list}`, since: reach.since, host: name };
@@ -328,6 +342,43 @@ function silentHosts({
     const title = `${name} does not answer; ${vmsText(running)} ran on the host at its last answer${hasStopped ? " or shortly before" : ""}`;
     return [{ ...critical("host-silent", name), title, ...about, vms: [...affected.values()] }];
   });
+}
+
+/** Keeps the ID of the silent host's alarm, so that receivers get one message for the whole failover. */
+function failedHost(
+  host: HostName,
+  { since, why: cause }: { readonly since: string; readonly why: string },
+  restarts: readonly VmRestart[],
+  affected: readonly string[],
+): Untitled {
+  const vms = restarts.length === 0 ? affected : restarts.map(({ name }) => name);
+  const running = restarts.filter(({ phase }) => phase === "running");
+  const about = { since, host, failedHost: host, vms };
+  if (running.length === vms.length) {
+    const title = `${host} has failed; ${vmsText(vms.length)} restarted on other hosts`;
+    return { ...warning("host-silent", host), title, why: placesText(running), ...about };
+  }
+  const waiting = vms.filter((vm) => !running.some(({ name }) => name === vm));
+  const title = `${host} has failed; ${running.length} of ${vmsText(vms.length)} restarted so far`;
+  return {
+    ...critical("host-silent", host),
+    title,
+    why: `${cause}; not yet restarted: ${listText(waiting)}`,
+    ...about,
+  };
+}
+
+const placesText = (restarts: readonly VmRestart[]): string =>
+  [...grouped(restarts, ({ target }) => target)]
+    .map(([target, own]) => `${listText(own.map(({ name }) => name))} on ${target}`)
+    .join("; ");
+
+function overloadedController(overload: Overload | undefined): readonly Untitled[] {
+  if (overload === undefined) return [];
+  const why = `it could not work for ${ratioText(overload.lostRatio)} of the last minute, so it notices failures later. Give its machine more CPU time`;
+  return [
+    { ...warning("controller-overloaded", "cpu"), title: "the controller is overloaded", why, since: overload.since },
+  ];
 }
 
 function cutOffHost({ host, bridges, since, whyKept }: CutOffHost): Untitled {
@@ -441,11 +492,24 @@ function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untit
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", ...about }];
 }
 
-function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart): readonly Untitled[] {
-  if (phase !== "running" || typeof target !== "string" || target === from) return [];
-  const title = `${name} was restarted on ${target}`;
-  const about = { since, vm, host: target, failedHost: from };
-  return [{ ...warning("vm-restarted", vm), title, why: `its host ${from} failed`, ...about }];
+/** For a failed host that has left the inventory, or is off on purpose. A host that answers again needs no alarm. */
+function restartedWithoutHost(
+  { restarts, snapshot }: Pick<AlarmSources, "restarts" | "snapshot">,
+  silent: readonly Untitled[],
+): readonly Untitled[] {
+  const up = snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : []));
+  const explained = new Set([...up, ...silent.map(({ host }) => host)]);
+  const moved = restarts.filter(
+    ({ phase, from, target }) => phase === "running" && target !== from && !explained.has(from),
+  );
+  return [...grouped(moved, ({ from }) => from)].map(([host, own]) => ({
+    ...warning("vm-restarted", host),
+    title: `${vmsText(own.length)} of the failed host ${host} restarted on other hosts`,
+    why: placesText(own),
+    since: own[0]?.since ?? null,
+    failedHost: host,
+    vms: own.map(({ name }) => name),
+  }));
 }
 
 const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({

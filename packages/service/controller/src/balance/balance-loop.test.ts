@@ -93,6 +93,8 @@ const scoreNow = async (): Promise<number> =>
   (await clock.run(service.balance.plan({ threshold: 4, maxMoves: 10 }, new AbortController().signal))).score.before;
 
 it("a balance plan reads each switch once, however many migrations it checks", async () => {
+  // The controller reads the network again after its first contact with the hosts.
+  await pass(1);
   const [readsBefore, beganMs] = [switchReads, clock.nowMs()];
   const plan = await clock.run(service.balance.plan({ threshold: 5, maxMoves: 10 }, new AbortController().signal));
   expect(plan.moves.length).toBeGreaterThan(1);

@@ -290,7 +290,8 @@ export class DefinitionBackup {
       const hypervisor = this.#world.hypervisor(host);
       const [images, autostarted] = await Promise.all([
         tryRead(which === "all" ? hypervisor.activeImages(bounded) : this.#imagePoll.changed(host, own, bounded)),
-        hypervisor.autostartedVms?.(bounded).catch(() => undefined),
+        // Only a round acts on a changed autostart.
+        which === "all" ? hypervisor.autostartedVms?.(bounded).catch(() => undefined) : undefined,
       ]);
       for (const { id } of own)
         if (autostarted !== undefined && autostarted.has(id) !== this.#autostarted.has(id)) this.#read.delete(id);

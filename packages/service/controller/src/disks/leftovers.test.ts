@@ -9,6 +9,7 @@ import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fix
 import type { Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { shellFiles } from "../../../adapters/src/host/files/shell-files.ts";
 import { Leftovers } from "./leftovers.ts";
+import { withKnowledge } from "../knowledge/knowledge.ts";
 
 const never = new AbortController().signal;
 const [h1, h2] = [hostName("h1"), hostName("h2")];
@@ -130,7 +131,7 @@ async function staged(stage: Stage) {
   if (stage.hasNewContent === true) files.set("old.qcow2", { inode: 7, content: "other disk" });
   const records = new Map([[left.id, left]]);
   const leftovers = new Leftovers({
-    world,
+    world: withKnowledge(world),
     store: {
       disks: { leftovers: async () => [...records.values()], removeLeftover: async (id) => void records.delete(id) },
     },

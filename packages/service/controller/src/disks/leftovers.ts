@@ -17,9 +17,11 @@ import { reasonsToKeep } from "../facts/disks/reasons-to-keep.ts";
 import type { LeftoverQuestion } from "../facts/disks/reasons-to-keep.ts";
 import { removeImage } from "./image-files.ts";
 import { controllerLimits } from "../limits.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 export interface LeftoversOptions {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: { readonly disks: Pick<DiskRecords, "leftovers" | "removeLeftover"> };
   readonly snapshot: () => Snapshot;
   /** True while a migration or disk move of the VM is queued or running. */
@@ -36,7 +38,8 @@ export class Leftovers {
   }
 
   async list(signal: AbortSignal): Promise<readonly LeftoverStatus[]> {
-    const { world, store, snapshot } = this.#options;
+    const { store, snapshot } = this.#options;
+    const world = untilSilent(this.#options.world);
     setMaxListeners(controllerLimits.concurrentQuestions, signal);
     const leftovers = await store.disks.leftovers();
     const question = { world, vms: snapshot().vms, survey: neededImages(world) };
@@ -95,7 +98,7 @@ export class Leftovers {
  * @throws leftover.needed, host.failed, host.unreachable, store.failed.
  */
 export async function replaceLeftover(
-  { world, store, snapshot }: Pick<LeftoversOptions, "world" | "store" | "snapshot">,
+  { world, store, snapshot }: Pick<LeftoversOptions, "store" | "snapshot"> & { readonly world: World },
   id: string,
   announce: (text: string) => void,
   signal: AbortSignal,

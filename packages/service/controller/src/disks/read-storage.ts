@@ -16,7 +16,6 @@ export interface HostStorages {
 export async function readStorage(
   world: World,
   { hosts }: Pick<Snapshot, "hosts">,
-  parts: "pools" | "all",
   signal: AbortSignal,
 ): Promise<HostStorages> {
   const pools: HostPool[] = [];
@@ -37,14 +36,11 @@ export async function readStorage(
       try {
         const [own, used] = await Promise.all([
           poolsOn(world, name, bounded),
-          parts === "all"
-            ? world.hypervisor(name).vmDisks?.(bounded, stallTestOf(world.files(name), bounded))
-            : undefined,
+          world.hypervisor(name).vmDisks?.(bounded, stallTestOf(world.files(name), bounded)),
         ]);
         pools.push(...own);
         if (used !== undefined) disks.set(name, used);
       } catch (error) {
-        signal.throwIfAborted();
         silent.push({ host: name, why: messageOf(error) });
       }
     }

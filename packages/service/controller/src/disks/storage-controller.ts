@@ -1,11 +1,11 @@
 import { taskId } from "@trunkline/model";
 import type { DiskUseList, LeftoverStatus, Snapshot, SilentHost, StoragePlan, StoragePoolList } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
+import type { Store } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import { SharedWork } from "../concurrency/shared-work.ts";
+import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { LeftoversOptions } from "./leftovers.ts";
-import { readStorage } from "./read-storage.ts";
+import { KnownStorage } from "./known-storage.ts";
 import type { StoragePlane, StorageSpec } from "../plane/storage-plane.ts";
 import { StorageAutomation } from "./storage-automation.ts";
 import { StoragePlans } from "./storage-plans.ts";
@@ -18,7 +18,7 @@ import type { ParentTasks } from "../tasks/parent-tasks.ts";
 
 export interface StorageOptions
   extends LeftoversOptions, StoragePlansOptions, Pick<StorageWatchOptions, "disksOf" | "isRestarted" | "intents"> {
-  readonly world: World;
+  readonly world: InformedWorld;
   readonly store: Pick<Store, "disks" | "definitions" | "loads">;
   readonly snapshot: () => Snapshot;
   readonly cluster: ClusterView;
@@ -27,32 +27,34 @@ export interface StorageOptions
 
 interface Storages extends StorageView {
   readonly silent: readonly SilentHost[];
+  readonly readAt: string | undefined;
 }
 
 export class StorageController implements StoragePlane {
+  readonly known: KnownStorage;
   readonly #options: StorageOptions;
   readonly #watch: StorageWatch;
   readonly #leftovers: Leftovers;
   readonly #plans: StoragePlans;
   readonly #automation: StorageAutomation;
-  readonly #reading = new SharedWork<Storages>();
 
   constructor(options: StorageOptions) {
     this.#options = options;
-    this.#watch = new StorageWatch(options);
+    this.known = new KnownStorage(options.world, options.snapshot);
+    this.#watch = new StorageWatch({ ...options, known: this.known });
     this.#leftovers = new Leftovers(options);
     this.#plans = new StoragePlans(options);
     this.#automation = new StorageAutomation({ ...options, storage: this });
   }
 
-  async pools(signal: AbortSignal): Promise<StoragePoolList> {
-    const { pools, silent } = await this.#read(signal);
-    return { items: pools, silent };
+  async pools(signal: AbortSignal, isFresh = false): Promise<StoragePoolList> {
+    const { pools, silent, readAt } = await this.#view(isFresh, signal);
+    return { items: pools, silent, readAt };
   }
 
-  async disks(signal: AbortSignal): Promise<DiskUseList> {
-    const { disks, silent } = await this.#read(signal);
-    return { items: disks, silent };
+  async disks(signal: AbortSignal, isFresh = false): Promise<DiskUseList> {
+    const { disks, silent, readAt } = await this.#view(isFresh, signal);
+    return { items: disks, silent, readAt };
   }
 
   async leftovers(signal: AbortSignal): Promise<readonly LeftoverStatus[]> {
@@ -67,7 +69,7 @@ export class StorageController implements StoragePlane {
 
   async plan(spec: StorageSpec, signal: AbortSignal): Promise<StoragePlan> {
     if (spec.kind === "drain") this.#options.world.hypervisor(spec.host);
-    return await this.#plans.plan(spec, await this.#read(signal), signal);
+    return await this.#plans.plan(spec, await this.#view(true, signal), signal);
   }
 
   async carryOut(spec: StorageSpec, actor: string, signal: AbortSignal): Promise<StoragePlan> {
@@ -99,21 +101,16 @@ export class StorageController implements StoragePlane {
     return this.#watch.observed;
   }
 
-  async #read(signal: AbortSignal): Promise<Storages> {
+  async #view(isFresh: boolean, signal: AbortSignal): Promise<Storages> {
     const { world, store, snapshot, cluster } = this.#options;
     await cluster.observe(signal);
-    const read = async (wanted: AbortSignal): Promise<Storages> => {
-      const [{ pools, disks, silent }, proofs, histories] = await Promise.all([
-        readStorage(world, snapshot(), "all", wanted),
-        store.definitions.folderProofs(),
-        store.loads.spaces(),
-      ]);
-      const nowMs = Date.parse(world.clock.timestamp());
-      const runsOn = new Map(
-        snapshot().vms.flatMap(({ id, host, power }) => (power === "running" ? [[id, host]] : [])),
-      );
-      return { ...viewStorage({ pools, disks, proofs, histories, nowMs, runsOn }), silent };
-    };
-    return await this.#reading.ask("storage", read, signal);
+    const [{ pools, disks, silent, readAt }, proofs, histories] = await Promise.all([
+      this.known.current(isFresh, signal),
+      store.definitions.folderProofs(),
+      store.loads.spaces(),
+    ]);
+    const nowMs = Date.parse(world.clock.timestamp());
+    const runsOn = new Map(snapshot().vms.flatMap(({ id, host, power }) => (power === "running" ? [[id, host]] : [])));
+    return { ...viewStorage({ pools, disks, proofs, histories, nowMs, runsOn }), silent, readAt };
   }
 }

@@ -6,17 +6,17 @@ import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/por
 import { CephLocks } from "./ceph-locks.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { DiskPauses } from "./disk-pauses.ts";
-import { readStorage } from "./read-storage.ts";
+import type { KnownStorage } from "./known-storage.ts";
 import { StallWatch } from "./stall-watch.ts";
 import type { DisksOf } from "./stall-watch.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { viewStorage } from "./storage-view.ts";
+import type { HostPool } from "./inspect-pools.ts";
 
 const limits = {
   storageRoundMs: 15_000,
   /** Interval between searches of the snapshot for paused VMs. A migration soon removes the reason of a pause. */
   pausesRoundMs: 2_000,
-  storagePoolsMs: 300_000,
   spaceSampleMs: 2 * 3_600_000,
   /** Number of stored samples of used space, which cover one week. */
   spaceSamples: 85,
@@ -24,6 +24,7 @@ const limits = {
 
 export interface StorageWatchOptions {
   readonly world: World;
+  readonly known: Pick<KnownStorage, "poll">;
   readonly store: {
     readonly loads: Pick<LoadHistory, "spaces" | "putSpace">;
     readonly definitions: Pick<Definitions, "folderProofs">;
@@ -43,7 +44,7 @@ export class StorageWatch {
   readonly #locks: CephLocks;
   #pools: readonly StoragePool[] = [];
   #stopped: readonly StoppedByDisk[] = [];
-  #readAtMs: number | undefined;
+  #read: readonly HostPool[] = [];
 
   constructor(options: StorageWatchOptions) {
     this.#options = options;
@@ -79,14 +80,13 @@ export class StorageWatch {
       this.#locks.round(snapshot(), this.#options.isRestarted, signal),
     ]);
     this.#stopped = found.flat();
-    const nowMs = world.clock.nowMs();
-    if (this.#readAtMs !== undefined && nowMs - this.#readAtMs < limits.storagePoolsMs) return;
-    const { pools, disks } = await readStorage(world, snapshot(), "pools", signal);
+    const { pools } = await this.#options.known.poll(signal);
+    if (pools.length === this.#read.length && pools.every((pool, at) => pool === this.#read[at])) return;
     const at = world.clock.timestamp();
     const { loads, definitions } = this.#options.store;
     const [before, proofs] = await Promise.all([loads.spaces(), definitions.folderProofs()]);
-    const view = viewStorage({ pools, disks, proofs, histories: before, nowMs: Date.parse(at) });
-    this.#readAtMs = nowMs;
+    const view = viewStorage({ pools, disks: new Map(), proofs, histories: before, nowMs: Date.parse(at) });
+    this.#read = pools;
     this.#pools = view.pools;
     await this.#addSamples(view.pools, before, at);
   }

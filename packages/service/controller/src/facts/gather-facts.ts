@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { known, unknown, withArrivingNics } from "@trunkline/migration";
 import type {
   DiskProof,
@@ -174,7 +175,9 @@ export async function gatherFacts(
   const budget = targetInventory?.memoryMiB;
   const over = overNetwork(document.known ? document.value : undefined, world.inventory, pathToTarget);
   const isMainNetwork = over.inventory === world.inventory;
-  const shared = isMainNetwork && seen !== undefined ? spec.planView?.fabric : undefined;
+  const drawn = spec.planView?.described.get(vm.id);
+  const isDrawn = kept === undefined ? drawn !== undefined : isDeepStrictEqual(drawn?.nics, vm.nics);
+  const shared = isMainNetwork && isDrawn ? spec.planView?.fabric : undefined;
   const placed = new Set(targetHost.known ? targetHost.value.vms.map((other) => other.id) : []);
   const facts: MoveFacts & LateFacts = {
     vm,

@@ -34,7 +34,9 @@ it.each<[string, boolean, (number: number) => Partial<HostSpec>]>([
       cluster.setLink(h1, "s1", false);
       await clock.sleep(600_000, never);
       expect(cluster.runningOn("web1").map((host) => host !== h1)).toEqual([isProtected]);
-      expect(await alarmsOf(service, "vm-restarted")).toHaveLength(Number(isProtected));
+      expect(await alarmsOf(service, "host-silent")).toMatchObject([
+        { severity: isProtected ? "warning" : "critical" },
+      ]);
     },
     { hostOf },
   );
@@ -302,5 +304,24 @@ it("after a restore, a VM that no longer runs waits for a person", async () => {
     await service.failover.retry(["web1"], false, "ann");
     await clock.sleep(30_000, never);
     expect(cluster.runningOn("web1")).toEqual([h1]);
+  });
+});
+
+it("a mount that the other hosts lose and regain changes the promise within five minutes", async () => {
+  await phasesOf(async ({ cluster, clock, service }) => {
+    const stateWith = async (pools: readonly string[]) => {
+      for (const host of ["h2", "h3"]) Object.assign(cluster.host(host).spec, { pools });
+      await clock.sleep(300_000, never);
+      return service.failover.status().verdict?.state;
+    };
+    expect([await stateWith(["san"]), await stateWith([]), await stateWith(["san"]), await stateWith([])]).toEqual([
+      "good",
+      "bad",
+      "good",
+      "bad",
+    ]);
+    cluster.turnOff(h1);
+    await clock.sleep(120_000, never);
+    expect(cluster.runningOn("web1")).toEqual([]);
   });
 });

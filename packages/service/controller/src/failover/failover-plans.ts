@@ -1,14 +1,16 @@
 /**
  * The dry run of a failover: plans the restart of a host's VMs with the checks and the placement of the restart queue,
  * and changes nothing. With automatic failover, the plans of all hosts are kept current for the verdict and the alarms.
+ * These use the stored definitions, and repeat a check only when its definition or a fact of its target changes.
  */
 import { otherManager } from "@trunkline/migration";
-import { isBlocked, isNamed, listText, messageOf } from "@trunkline/model";
+import { grouped, isBlocked, isNamed, listText, messageOf, remembered } from "@trunkline/model";
 import type {
   CheckResult,
   FailoverPlan,
   HostName,
   PlannedRestart,
+  Snapshot,
   UnprotectedVm,
   VmId,
   VmObservation,
@@ -31,14 +33,18 @@ import { lostWithHost, ran } from "./stops.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
+import { Signal } from "../concurrency/signal.ts";
+import { RestartFacts } from "./restart-facts.ts";
 
 const limits = {
   /** Interval between comparisons of the cluster with the state for which the plans were made. */
   planPollMs: 10_000,
-  /** Age at which plans, and checks that have failed, are repeated although nothing seems to have changed. */
-  planAgeMs: 60_000,
-  /** Age at which the passed checks of a VM on a host are repeated. */
-  passedAgeMs: 300_000,
+  /** Age at which a plan is repeated with the present free memory. */
+  planAgeMs: 300_000,
+  /** Age at which a failed check is repeated, because its cause may have been temporary. */
+  failedAgeMs: 60_000,
+  /** Age at which a passed check is repeated, for changes of single files. */
+  passedAgeMs: 3_600_000,
   /** Longest time that a request waits for current plans. */
   planWaitMs: 8_000,
   /** Time limit for the plan of one host. The next attempt continues with the answers so far. */
@@ -60,35 +66,45 @@ export interface FailoverPlansOptions extends FailoverOptions {
 
 interface Answer extends MoveVerdict {
   readonly untilMs: number;
+  /** The answer is valid while `#basisOf` returns this text. */
+  readonly basis: string;
 }
 
 /** Checks and data that are reused for the plans of all hosts in one pass. */
 interface Pass {
-  /** These checks can send packets because the VM still runs. */
-  readonly live: Verdicts;
+  /** The checks of the running VM, which can send packets. Only a plan on request uses them. */
+  readonly live?: Verdicts;
   readonly restart: RestartChecks;
   /** A text for each VM that changes with its stored definition. */
   readonly versions: ReadonlyMap<VmId, string>;
 }
 
+const withoutChecks: MoveVerdict = { checks: [], predicted: noPrediction };
+
 export class FailoverPlans {
+  /** Emits after a pass that has made plans. */
+  readonly planned = new Signal<void>();
+  readonly facts: RestartFacts;
   readonly #options: FailoverPlansOptions;
-  readonly #plans = new Map<HostName, FailoverPlan>();
-  readonly #answers = new Map<HostName, Map<string, Answer>>();
-  #planned: { readonly state: string; readonly definitions: string; readonly atMs: number } | undefined;
+  readonly #plans = new Map<HostName, FailoverPlan & { readonly untilMs: number }>();
+  /** By VM and target. */
+  readonly #answers = new Map<VmId, Map<HostName, Answer>>();
+  #planned: { readonly state: string; readonly definitions: string } | undefined;
   #refreshing: Promise<void> | undefined;
 
   constructor(options: FailoverPlansOptions) {
     this.#options = options;
+    this.facts = new RestartFacts(options.world, options.store.definitions);
   }
 
   /** Repeats all checks. If the host does not answer, uses the stored definitions of its VMs. */
   async of(host: HostName, signal: AbortSignal): Promise<FailoverPlan> {
-    const { snapshot, starters } = this.#options;
+    const { snapshot, starters, startVerdicts, seen } = this.#options;
     if (snapshot().hosts.some(({ name, reach }) => name === host && reach.kind === "up"))
       await starters.read(host, signal);
-    this.#answers.delete(host);
-    return await this.#plan(host, this.#newPass(await this.#versions()), signal);
+    for (const { id } of seen.on(host)) this.#answers.delete(id);
+    const [live, restart] = [startVerdicts("restart"), new RestartChecks(this.#options)];
+    return await this.#plan(host, { live, restart, versions: await this.#versions() }, signal);
   }
 
   dryRun(): FailoverDryRun {
@@ -164,19 +180,29 @@ export class FailoverPlans {
     }
     if (this.#isUnsettled()) return;
     const versions = await this.#versions();
+    await this.facts.read(snapshot(), versions, signal);
     const [state, definitions] = [this.#state(), JSON.stringify([...versions])];
     if (this.#planned?.state !== state || this.#planned.definitions !== definitions) this.#planned = undefined;
-    else if (clock.nowMs() - this.#planned.atMs < limits.planAgeMs) return;
-    const hosts = new Set(snapshot().vms.flatMap((vm) => (ran(vm) && !vm.isLastSeen ? [vm.host] : [])));
-    for (const known of [this.#plans, this.#answers])
-      for (const host of known.keys()) if (!hosts.has(host)) known.delete(host);
-    const pass = this.#newPass(versions);
-    for (const host of hosts) {
+    const vms = snapshot().vms.filter((vm) => ran(vm) && !vm.isLastSeen);
+    const [hosts, ids] = [new Set(vms.map(({ host }) => host)), new Set(vms.map(({ id }) => id))];
+    for (const host of this.#plans.keys()) if (!hosts.has(host)) this.#plans.delete(host);
+    for (const vm of this.#answers.keys()) if (!ids.has(vm)) this.#answers.delete(vm);
+    const isDue = (host: HostName): boolean =>
+      this.#planned === undefined || (this.#plans.get(host)?.untilMs ?? 0) <= clock.nowMs();
+    const due = new Set([...hosts].filter(isDue));
+    if (due.size === 0 && this.#planned !== undefined) return;
+    const pass = { restart: new RestartChecks(this.#options), versions };
+    const unproven = vms.filter(({ id, host }) => due.has(host) && !this.#hasPlace(id, pass));
+    if (unproven.length > 0) await pass.restart.prepare(unproven, signal);
+    for (const host of due) {
       if (this.#isUnsettled()) return;
       const bounded = AbortSignal.any([signal, clock.deadline(limits.planMs)]);
       await withOwnSignal(bounded, async (own) => void (await this.#plan(host, pass, own)));
+      // A plan from known answers waits for nothing, so requests need a turn.
+      await clock.sleep(0, signal);
     }
-    this.#planned = { state, definitions, atMs: clock.nowMs() };
+    this.#planned = { state, definitions };
+    this.planned.emit();
   }
 
   /** A real failover goes first, and changes the cluster anyway. */
@@ -201,6 +227,7 @@ export class FailoverPlans {
         standby?.canWake,
         intents.failures.get(name)?.phase,
         intents.starters.get(name)?.found,
+        this.facts.versionOf(name),
       ]),
       vms.map(({ id, host, power, memoryMiB }) => {
         const known = seen.get(id);
@@ -221,12 +248,23 @@ export class FailoverPlans {
     return new Map(entries.map(({ vm, readAt }) => [vm, `${readAt} ${changed.has(vm)} ${proofs.length}`]));
   }
 
-  #newPass(versions: Pass["versions"]): Pass {
-    return {
-      live: this.#options.startVerdicts("restart"),
-      restart: new RestartChecks(this.#options),
-      versions,
-    };
+  /** A stopped copy on the target can have the VM's name or its saved memory. */
+  #basisOf(vm: VmId, target: HostName, { versions }: Pass): string {
+    const { seen, world, snapshot } = this.#options;
+    const stopped = stoppedVmsOf(snapshot()).get(target);
+    return `${versions.get(vm)} ${seen.get(vm)?.host} ${this.facts.versionOf(target)} ${world.knowledge.readinessVersion} ${stopped}`;
+  }
+
+  #validAnswer(vm: VmId, target: HostName, pass: Pass): Answer | undefined {
+    const answer = this.#answers.get(vm)?.get(target);
+    const isValid = answer !== undefined && answer.untilMs > this.#options.world.clock.nowMs();
+    return isValid && answer.basis === this.#basisOf(vm, target, pass) ? answer : undefined;
+  }
+
+  #hasPlace(vm: VmId, pass: Pass): boolean {
+    return [...(this.#answers.get(vm) ?? [])].some(
+      ([target, { checks }]) => !isBlocked(checks) && this.#validAnswer(vm, target, pass) !== undefined,
+    );
   }
 
   async #plan(host: HostName, pass: Pass, signal: AbortSignal): Promise<FailoverPlan> {
@@ -241,18 +279,25 @@ export class FailoverPlans {
     const stored = lost.map((vm): VmObservation => ({ ...observationOf(vm, current.takenAt), power: "running" }));
     const vms = [...listed, ...stored].filter(ran);
     const isUp = vms.some(({ isLastSeen }) => !isLastSeen);
-    if (isUp && config.automation === "automatic") await tryFencing(host, signal);
+    if (isUp && config.automation === "automatic" && pass.live !== undefined) await tryFencing(host, signal);
     const unattended = isUp ? await this.#whyUnattended(host, vms, signal) : null;
     const held = new Map<VmId, string | null>();
     for (const { id } of vms) held.set(id, unattended ?? (await this.#whyHeld(id, host, isUp)));
 
+    // An answer must not expire between two rounds of the plan.
     const answers = new Map(
-      [...(this.#answers.get(host) ?? [])].filter(([, { untilMs }]) => untilMs > world.clock.nowMs()),
+      vms.map(({ id }) => {
+        const targets = [...(this.#answers.get(id)?.keys() ?? [])];
+        const valid = targets.flatMap((target) => {
+          const answer = this.#validAnswer(id, target, pass);
+          return answer === undefined ? [] : [[target, answer] as const];
+        });
+        return [id, new Map(valid)];
+      }),
     );
-    this.#answers.set(host, answers);
-    const { readinessVersion } = world.knowledge;
-    const keyOf = (vm: VmId, target: HostName): string =>
-      `${vm} ${target} ${pass.versions.get(vm)} ${held.get(vm)} ${seen.get(vm)?.host} ${readinessVersion}`;
+    const { live, restart } = pass;
+    // The verdict needs any possible target. The best one changes with the load, and each change would cost checks.
+    const proven = new Set(live === undefined ? vms.flatMap(({ id }) => (this.#hasPlace(id, pass) ? [id] : [])) : []);
     const input: FailoverInput = {
       host,
       snapshot: {
@@ -264,24 +309,34 @@ export class FailoverPlans {
         vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
         config,
       ),
-      verdictOf: (vm, target) => answers.get(keyOf(vm, target)),
-      isUnlikely: pass.live.isUnlikely,
+      verdictOf: (vm, target) =>
+        live === undefined && held.get(vm) !== null ? withoutChecks : answers.get(vm)?.get(target),
+      isUnlikely: (vm, target) =>
+        proven.has(vm) ? answers.get(vm)?.has(target) !== true : (live ?? restart).isUnlikely(vm, target),
     };
     for (let round = 0; round < limits.planRounds; round += 1) {
       const open = [...failoverQuestions(input)];
       if (open.length === 0) break;
+      await restart.prepare(
+        open.map(({ vm }) => vm),
+        signal,
+      );
       while (open.length > 0) {
         const some = open.splice(0, limits.checksAtOnce);
-        await pass.live.ask(some, signal);
+        await live?.ask(some, signal);
         for (const question of some) {
-          const { vm, target } = question;
-          answers.set(keyOf(vm.id, target), await this.#answer(question, held.get(vm.id) !== null, pass, signal));
+          const [{ vm, target }, isHeld] = [question, held.get(question.vm.id) !== null];
+          const answer = await this.#answer(question, isHeld, pass, signal);
+          answers.get(vm.id)?.set(target, answer);
+          if (!isHeld) remembered(this.#answers, vm.id, () => new Map<HostName, Answer>()).set(target, answer);
         }
       }
     }
     const placed = planFailover(input);
     const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held, this.#options.starters.caveat([host])) };
-    if (isUp) this.#plans.set(host, plan);
+    const hasGap = plan.lost.length > 0 || [...held.values()].some((why) => why !== null);
+    const untilMs = world.clock.nowMs() + (hasGap ? limits.failedAgeMs : limits.planAgeMs);
+    if (isUp) this.#plans.set(host, { ...plan, untilMs });
     return plan;
   }
 
@@ -294,21 +349,18 @@ export class FailoverPlans {
     return isTemporary ? `${why}; wait a minute for the controller to take this autostart over` : why;
   }
 
-  async #answer(
-    { vm, target }: PlacementQuestion,
-    isHeld: boolean,
-    { live, restart }: Pass,
-    signal: AbortSignal,
-  ): Promise<Answer> {
-    const found = (live.of(vm.id, target)?.checks ?? []).filter(
+  async #answer({ vm, target }: PlacementQuestion, isHeld: boolean, pass: Pass, signal: AbortSignal): Promise<Answer> {
+    const { live, restart } = pass;
+    const basis = this.#basisOf(vm.id, target, pass);
+    const found = (live?.of(vm.id, target)?.checks ?? []).filter(
       (check) => check.severity !== "pass" && !isCheckedByPlacement(check),
     );
     const why = isHeld || isBlocked(found) ? null : await restart.whyNot({ vm: vm.id, from: vm.host, target }, signal);
     signal.throwIfAborted();
     const checks: readonly CheckResult[] =
       why === null ? found : [{ rule: "restart", severity: "block", subject: target, message: why }];
-    const ageMs = isBlocked(checks) ? limits.planAgeMs : limits.passedAgeMs;
-    return { checks, predicted: noPrediction, untilMs: this.#options.world.clock.nowMs() + ageMs };
+    const ageMs = isBlocked(checks) ? limits.failedAgeMs : limits.passedAgeMs;
+    return { checks, predicted: noPrediction, basis, untilMs: this.#options.world.clock.nowMs() + ageMs };
   }
 
   /** Returns a reason if the only controller would fail with the host. */
@@ -348,4 +400,18 @@ export class FailoverPlans {
       };
     });
   }
+}
+
+const stoppedVms = new WeakMap<Snapshot["vms"], ReadonlyMap<HostName, string>>();
+
+function stoppedVmsOf({ vms }: Snapshot): ReadonlyMap<HostName, string> {
+  const known = stoppedVms.get(vms);
+  if (known !== undefined) return known;
+  const byHost = grouped(
+    vms.filter(({ power }) => power === "shutoff"),
+    ({ host }) => host,
+  );
+  const texts = new Map([...byHost].map(([host, own]) => [host, own.map(({ name, reason }) => name + reason).join()]));
+  stoppedVms.set(vms, texts);
+  return texts;
 }

@@ -30,6 +30,7 @@ interface Stage {
   readonly cephCluster?: string;
   readonly hostOf?: (number: number) => Partial<HostSpec>;
   readonly storeProblem?: ServiceOptions["storeProblem"];
+  readonly alarms?: ServiceOptions["alarms"];
   readonly automation?: FailoverConfig["automation"];
   readonly worldOf?: (world: World, clock: VirtualClock) => World;
   readonly prepare?: (cluster: SimulatedCluster) => void;
@@ -46,6 +47,7 @@ export async function phasesOf(
     cephCluster,
     hostOf,
     storeProblem,
+    alarms,
   }: Stage = {},
 ): Promise<readonly string[]> {
   const clock = new VirtualClock();
@@ -77,6 +79,7 @@ export async function phasesOf(
       maxMoves: 1,
       failover,
       storeProblem,
+      alarms,
       log: silentLog,
     });
     await service.start();

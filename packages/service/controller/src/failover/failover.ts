@@ -19,6 +19,7 @@ import type {
   MoveRequest,
   PlannedMove,
   Rule,
+  Snapshot,
   StatusVerdict,
   VmAudit,
   VmId,
@@ -112,6 +113,11 @@ export class Failover implements FailoverPlane {
       isBootVerified,
       tryFencing: async (host, signal) => await this.#hosts.tryFencing(host, signal),
     });
+  }
+
+  /** Emits when restart plans have been made, on which the verdict depends. */
+  get planned(): FailoverPlans["planned"] {
+    return this.#plans.planned;
   }
 
   async load(): Promise<void> {
@@ -247,6 +253,15 @@ export class Failover implements FailoverPlane {
     });
   }
 
+  withoutOldCopies(snapshot: Snapshot): Snapshot {
+    const { restarts } = this.#options.intents;
+    const isOld = ({ id, host, isLastSeen }: VmObservation): boolean => {
+      const restart = isLastSeen ? restarts.get(id) : undefined;
+      return restart?.phase === "running" && restart.wasFoundRunning !== true && restart.oldCopies.includes(host);
+    };
+    return snapshot.vms.some(isOld) ? { ...snapshot, vms: snapshot.vms.filter((vm) => !isOld(vm)) } : snapshot;
+  }
+
   lostAutostarts(): readonly LastSeenVm[] {
     return this.autostarts.lost();
   }
@@ -299,6 +314,7 @@ export class Failover implements FailoverPlane {
     if (event.kind === "connection-lost") {
       this.#boots.connectionLost(host);
       this.#starters.readAgain(host);
+      this.#plans.facts.outdate(host);
       this.disks.outdate(host);
     } else if (event.kind === "stopped") {
       this.guard.stopped(host, event.vm);

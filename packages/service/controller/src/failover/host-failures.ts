@@ -17,7 +17,7 @@ import {
   resumedFailure,
 } from "@trunkline/scheduler";
 import type { FailureAction, FailureStatus, LeaseVerdict } from "@trunkline/scheduler";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, failoverTaskId, messageOf } from "@trunkline/model";
 import type { HostFailure, HostName, HostProtection, Snapshot, VmId, VmSummary } from "@trunkline/model";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
@@ -396,16 +396,19 @@ export class HostFailures {
     }
   }
 
-  async #end({ host, phase }: HostFailure): Promise<void> {
+  async #end(failure: HostFailure): Promise<void> {
+    const { host, phase } = failure;
     const { intents, moveEvents, log } = this.#options;
     const reach = this.#options.snapshot().hosts.find(({ name }) => name === host)?.reach;
     if (reach?.kind === "unreachable")
       this.#answered.set(host, { silentSince: reach.since, at: this.#options.world.clock.timestamp() });
+    const [away, stepOf] = [intents.away.get(host), failoverTaskId(failure)];
+    if (away?.failover === stepOf) await intents.away.put({ ...away, since: this.#options.world.clock.timestamp() });
     await intents.failures.remove(host);
     this.#given.delete(host);
     if (phase === "silent") return;
     log.info(`${host} is running again`, { host });
-    await moveEvents.publish({ kind: "host-failure", host, phase: "up", why: null });
+    await moveEvents.publish({ kind: "host-failure", host, phase: "up", why: null, stepOf });
   }
 
   async #put(failure: HostFailure): Promise<void> {

@@ -6,9 +6,24 @@
  * - Right before a start, the failed host and its power control are queried again.
  * - A VM starts only on hosts that provably have its own disks.
  */
-import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
+import {
+  beginRestart,
+  isWaiting,
+  nextRestartStep,
+  placeRestarts,
+  retriedRestart,
+  withRestartedVm,
+} from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
-import { commandLine, isNamed, messageOf, powerTimeoutMs, remembered, TrunklineError } from "@trunkline/model";
+import {
+  commandLine,
+  failoverTaskId,
+  isNamed,
+  messageOf,
+  powerTimeoutMs,
+  remembered,
+  TrunklineError,
+} from "@trunkline/model";
 import type { HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf, shouldRun } from "./last-seen.ts";
 import { OldCopies } from "./old-copies.ts";
@@ -464,7 +479,11 @@ export class VmRestarts {
     const where = target === null ? "" : ` on ${target}`;
     log.info(`${name}, which ran on ${from}, is ${phase}${where}${why === null ? "" : `: ${why}`}`, { vm, host: from });
     const cause = restart.afterCrash === true ? ({ afterCrash: true } as const) : {};
-    await moveEvents.publish({ kind: "vm-restart", vm, vmName: name, from, phase, target, why, ...cause });
+    const failure = intents.failures.get(from);
+    const step = failure === undefined ? {} : { stepOf: failoverTaskId(failure) };
+    await moveEvents.publish({ kind: "vm-restart", vm, vmName: name, from, phase, target, why, ...cause, ...step });
+    if (phase === "running" && target !== null && target !== from)
+      await intents.hosts.change(from, (record) => withRestartedVm(record, { vm, name, host: target }, restart.since));
   }
 }
 

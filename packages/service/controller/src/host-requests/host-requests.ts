@@ -34,6 +34,7 @@ import type { UpdateController } from "../updates/update-controller.ts";
 import type { VmReturns } from "../maintenance/vm-returns.ts";
 import type { QuarantineController } from "../maintenance/quarantine-controller.ts";
 import { completedEvacuation, completedPlan } from "./managed-evacuation.ts";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 export interface HostRequestsOptions {
   readonly world: InformedWorld;
@@ -66,7 +67,7 @@ export class HostRequests implements HostPlane {
   }
 
   async system(host: HostName, signal: AbortSignal): Promise<HostSystem> {
-    return await readHostSystem(this.#options.world, host, signal);
+    return await readHostSystem(untilSilent(this.#options.world), host, signal);
   }
 
   async updates(host: HostName, signal: AbortSignal): Promise<HostUpdates> {

@@ -4,9 +4,11 @@
  * A VM is gone only if its host answered without it. The first answer of a host causes no VM events, because its VMs
  * existed before.
  */
-import type { ClusterEvent, HostName, UpdateRun, VmObservation } from "@trunkline/model";
+import { failoverTaskId } from "@trunkline/model";
+import type { ClusterEvent, HostName, Snapshot, UpdateRun, VmObservation } from "@trunkline/model";
 import { isRebootingForUpdate } from "@trunkline/scheduler";
 import type { HostReading } from "./snapshot-builder.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
 
 export function changesOf(before: HostReading, after: HostReading): readonly ClusterEvent[] {
   const { name, reach } = after.observation;
@@ -40,6 +42,29 @@ export function withOrder(
   if (!isOffByOrder(event.host)) return event;
   const isRebooting = run?.hosts.some((one) => one.host === event.host && isRebootingForUpdate(one)) === true;
   return { ...event, isOrdered: true, ...(isRebooting && { isRebooting }) };
+}
+
+/** Marks the changes of VMs that only repeat a step of a failover: the start on the new host, and the end of the old copy. */
+export function withFailover(
+  event: ClusterEvent,
+  { restarts, failures, away }: CurrentIntents,
+  now: () => Snapshot,
+): ClusterEvent {
+  if (event.kind !== "vm") return event;
+  const { vm, host } = event;
+  const restart = restarts.get(vm);
+  const failure =
+    restart?.target === host && (event.change === "appeared" || event.power === "running")
+      ? failures.get(restart.from)
+      : undefined;
+  if (failure !== undefined) return { ...event, taskId: failoverTaskId(failure) };
+  const { failover, vms = [] } = away.get(host) ?? {};
+  const isOldCopy =
+    failover !== undefined &&
+    (event.change === "gone" || event.power === "shutoff") &&
+    vms.some((one) => one.vm === vm) &&
+    now().vms.some((copy) => copy.id === vm && copy.host !== host && copy.power === "running");
+  return isOldCopy ? { ...event, taskId: failover } : event;
 }
 
 function vmEvent(

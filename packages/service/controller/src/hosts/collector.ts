@@ -2,7 +2,7 @@
  * Polls every host of the inventory and builds cluster snapshots.
  *
  * 1. `current` never waits, and returns the same object until something changes.
- * 2. Changes of the inventory apply within `housekeepingMs`, or immediately after `hostsChanged`.
+ * 2. Changes of the inventory apply within half a second, or immediately after `hostsChanged`.
  * 3. No host delays another one, because slow surveys give up their slots.
  * 4. Each change is reported once as an event, after `current` contains it.
  * 5. A collector can be handed to the next control plane with its readings.
@@ -17,6 +17,7 @@ import type { OperatorIntents } from "../state/operator-intents.ts";
 import { snapshotOf, unasked } from "./snapshot-builder.ts";
 import type { HostReading } from "./snapshot-builder.ts";
 import type { CollectorStats } from "../metrics/collector-stats.ts";
+import { OwnDelay } from "./own-delay.ts";
 
 /** Measures how long it takes to survey every host once, in any order. */
 class Rounds {
@@ -49,7 +50,6 @@ const limits = {
   slotTimes: 4,
   /** Weight of the moving average of survey durations: one new survey counts 1/8. */
   slotAnswers: 8,
-  housekeepingMs: 500,
   /** The first surveys after a start are spread over this time. */
   firstQuestionsMs: 1_000,
 } as const;
@@ -76,6 +76,7 @@ export interface CollectorLimits {
 }
 
 export class Collector {
+  readonly ownDelay: OwnDelay;
   #options: CollectorOptions;
   readonly #limits: CollectorLimits;
   readonly #slots: Slots;
@@ -102,6 +103,7 @@ export class Collector {
       hostsAskedAtOnce: sharedLimits.hostsAskedAtOnce,
       ...options.limits,
     };
+    this.ownDelay = new OwnDelay(options.world.clock);
     this.#slots = new Slots(this.#limits.hostsAskedAtOnce);
     const span = { afterMs: this.#limits.questionMs, momentMs: sharedLimits.deadlineMomentMs };
     this.#deadlines = new Deadlines(options.world.clock, span);
@@ -200,6 +202,7 @@ export class Collector {
         intervalMs,
         deadlines: this.#deadlines,
         slots: this.#slots,
+        ownDelay: this.ownDelay,
         onReading: (before, after) => this.#take(observer, before, after),
         onEvent: (name, event) => this.#options.onHostEvent?.(name, event),
       });
@@ -266,7 +269,7 @@ export class Collector {
   async #keepHouse(): Promise<void> {
     const { clock } = this.#options.world;
     while (!this.#abortController.signal.aborted) {
-      await clock.sleep(limits.housekeepingMs, this.#abortController.signal).catch(() => undefined);
+      await this.ownDelay.tick(this.#abortController.signal);
       this.hostsChanged();
       // Hung hosts must not delay the others. The timeout grows with the average duration: if all hosts are slow, more
       // parallel surveys would make it worse.

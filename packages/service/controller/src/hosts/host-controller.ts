@@ -28,6 +28,7 @@ import type { NewHost } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { changedNames, verifyNames } from "./change-names.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 export interface HostControllerOptions {
   readonly world: InformedWorld;
@@ -230,7 +231,7 @@ export class HostController {
   async profile(name: HostName, signal: AbortSignal): Promise<HostProfile> {
     const { world } = this.#options;
     world.hypervisor(name);
-    return await readHostProfile(world, name, signal);
+    return await readHostProfile(untilSilent(world), name, signal);
   }
 
   observationOf(name: HostName): HostObservation {

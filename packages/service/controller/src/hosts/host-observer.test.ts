@@ -22,7 +22,7 @@ const survey: HostSurvey = {
 const timeoutMs = 40;
 
 /** The first survey of the host takes several times as long as its timeout. */
-async function reachOf(isBusy: boolean): Promise<HostReach["kind"]> {
+async function reachOf(isBusy: boolean, lostRatio = 0): Promise<HostReach["kind"]> {
   const { world } = scriptedWorld();
   const clock = new VirtualClock();
   const slow = async (_known: unknown, signal: AbortSignal): Promise<HostSurvey> => {
@@ -41,6 +41,11 @@ async function reachOf(isBusy: boolean): Promise<HostReach["kind"]> {
       intervalMs: 1_000_000,
       deadlines: new Deadlines(clock, { afterMs: timeoutMs, momentMs: 1 }),
       slots: new Slots(1),
+      ownDelay: {
+        get lostMs() {
+          return clock.nowMs() * lostRatio;
+        },
+      },
       onReading: () => undefined,
     },
   );
@@ -52,4 +57,8 @@ async function reachOf(isBusy: boolean): Promise<HostReach["kind"]> {
 
 it("a host may exceed the timeout only while its libvirt starts and probes its emulators", async () => {
   expect([await reachOf(true), await reachOf(false)]).toEqual(["up", "unreachable"]);
+});
+
+it("a controller that could not work does not blame the host, unless it had enough time in all", async () => {
+  expect([await reachOf(false, 0.95), await reachOf(false, 0.5)]).toEqual(["up", "unreachable"]);
 });

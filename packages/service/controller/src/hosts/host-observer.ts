@@ -12,6 +12,7 @@ import type { Hypervisor, HypervisorEvent, World, Deadlines, Slots } from "@trun
 import { unasked, withAnswer, withSilence } from "./snapshot-builder.ts";
 import type { HostReading } from "./snapshot-builder.ts";
 import { sharedLimits } from "@trunkline/ports";
+import type { OwnDelay } from "./own-delay.ts";
 
 const limits = {
   /** Timeout to subscribe to the events of a host before its survey. */
@@ -24,6 +25,8 @@ const limits = {
   eventGatherMs: 100,
   /** Maximum time to gather events if surveys are slow. */
   eventGatherMaxMs: 500,
+  /** Share of a survey's time limit in which the controller must have been able to work before it blames the host. */
+  attentiveRatio: 0.8,
   /** First retry delay for a silent host. It doubles up to `silentRetryMaxMs`. */
   silentRetryFirstMs: 1_000,
   silentRetryDoublings: 10,
@@ -36,6 +39,7 @@ export interface HostObserverOptions {
   /** Survey timeout. */
   readonly deadlines: Deadlines;
   readonly slots: Slots;
+  readonly ownDelay: Pick<OwnDelay, "lostMs">;
   /** Called after each survey, successful or not. Must not throw. */
   readonly onReading: (before: HostReading, after: HostReading) => void;
   /** Must not throw. */
@@ -141,7 +145,7 @@ export class HostObserver {
   }
 
   async #question(): Promise<void> {
-    const { world, slots, deadlines } = this.#options;
+    const { world, slots, deadlines, ownDelay } = this.#options;
     const since = world.clock.timestamp();
     let release: (() => void) | undefined;
     try {
@@ -154,7 +158,7 @@ export class HostObserver {
       this.#settle(withSilence(this.#reading, { since, why: messageOf(error), hint: hintOf(error) }));
       return;
     }
-    const beganMs = world.clock.nowMs();
+    const [beganMs, lostBeforeMs] = [world.clock.nowMs(), ownDelay.lostMs];
     if (this.#asking.signal.aborted) this.#asking = new Question(this.#abortController.signal);
     const question = this.#asking;
     let cancelDeadline: () => void;
@@ -162,8 +166,11 @@ export class HostObserver {
     let allowedMs = 0;
     const onDeadline = (): void => {
       allowedMs += deadlines.afterMs;
-      const isWithinTimeout = world.clock.nowMs() - beganMs < sharedLimits.identifyMs;
-      if (isWithinTimeout && this.#asked?.isBusy?.() === true) cancelDeadline = deadlines.add(onDeadline);
+      const [passedMs, lostMs] = [world.clock.nowMs() - beganMs, ownDelay.lostMs - lostBeforeMs];
+      // The answer may be waiting for a controller that had no time to read it.
+      const isOwnFault = passedMs - lostMs < deadlines.afterMs * limits.attentiveRatio;
+      const isBusy = passedMs < sharedLimits.identifyMs && this.#asked?.isBusy?.() === true;
+      if (isOwnFault || isBusy) cancelDeadline = deadlines.add(onDeadline);
       else question.giveUp();
     };
     cancelDeadline = deadlines.add(onDeadline);

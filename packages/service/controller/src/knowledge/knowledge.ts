@@ -18,6 +18,7 @@ import type {
 import type { Clock, DeviceReading, HostLink, World } from "@trunkline/ports";
 import { NetworkRecord } from "./network-record.ts";
 import { RecentMap } from "./recent-map.ts";
+import { SilentHosts } from "./silent-hosts.ts";
 
 /** The ports and the cached facts about hosts and the network. Wrappers, such as the logger, share this cache. */
 export interface InformedWorld extends World {
@@ -49,6 +50,7 @@ export class Knowledge {
   /** The last complete reading of each host's bridges. A restart compares its target with that of the failed host. */
   readonly bridges = new Map<HostName, HostNetworking>();
   readonly networks = new NetworkRecord();
+  readonly silent = new SilentHosts();
   /** The settings of hosts that the migrations of an evacuation or a batch have read, by its task. */
   readonly settingsOfTasks = new RecentMap<SettingsReadings>();
   /** The rate between two hosts at the last check of a migration, by source and target. */

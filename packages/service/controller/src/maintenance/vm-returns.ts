@@ -1,4 +1,4 @@
-/** Moves VMs back to a host after its maintenance. The batch has the checks and the queue of every other migration. */
+/** Moves VMs back to a host after its maintenance or failure. The batch has the checks and the queue of every other migration. */
 import { returnableVms } from "@trunkline/scheduler";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import type { AwayVm, AwayVms, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
@@ -60,6 +60,23 @@ export class VmReturns {
     );
     const disks = await Promise.all((intents.away.get(host)?.vms ?? []).map(async (vm) => await this.#movedDisks(vm)));
     return { progress, away, returning, movedDisks: disks.flat() };
+  }
+
+  /** Returns the VMs that can return to each host which is back after a failover. */
+  afterFailovers(): ReadonlyMap<HostName, readonly AwayVm[]> {
+    const { intents, cluster, world, batches } = this.#options;
+    const snapshot = cluster.snapshot();
+    const isBack = (host: HostName): boolean =>
+      snapshot.hosts.some(
+        ({ name, reach, holds = [] }) => name === host && reach.kind === "up" && holds.length === 0,
+      ) &&
+      intents.failures.get(host) === undefined &&
+      ![...batches.values()].some(({ returnsTo }) => returnsTo === host);
+    const open = intents.away
+      .all()
+      .filter(({ host, failover, batch }) => failover !== undefined && batch === undefined && isBack(host));
+    const found = open.map((away) => [away.host, returnableVms(away, snapshot, world.clock.timestamp())] as const);
+    return new Map(found.filter(([, vms]) => vms.length > 0));
   }
 
   async #movedDisks({ vm, name, diskMoves = [] }: AwayVm): Promise<readonly MovedDisk[]> {

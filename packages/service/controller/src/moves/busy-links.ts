@@ -1,6 +1,7 @@
 /** Finds the rate that other traffic will leave to a migration, before the migration starts. */
 import { indexFabric } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
+import { otherTrafficBps } from "@trunkline/model";
 import type { LinkTraffic } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { rateBeside } from "@trunkline/scheduler";
@@ -23,8 +24,8 @@ export function busyLinks(fabric: Fabric, links: readonly LinkTraffic[]): readon
   return links.flatMap((path) => {
     const { link, capacityBps } = index.linkFrom(path.link, path.from) ?? {};
     if (link?.measured === undefined || capacityBps === undefined) return [];
-    const { fromABps, fromBBps, since } = link.measured;
-    const loadBps = (path.from === link.a.device ? fromABps : fromBBps) ?? 0;
+    const { since } = link.measured;
+    const loadBps = otherTrafficBps(link.measured, path.from === link.a.device) ?? 0;
     return loadBps < capacityBps * busyShare ? [] : [{ path, capacityBps, loadBps, since }];
   });
 }

@@ -1,6 +1,7 @@
 import { carries, indexFabric } from "@trunkline/fabric";
 import type { FabricIndex, Port } from "@trunkline/fabric";
 import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembered } from "@trunkline/model";
+import { unlessAborted } from "@trunkline/ports";
 import { KnownVerdicts } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
@@ -12,11 +13,12 @@ import { judgeVm } from "./judge-vm.ts";
 import type { PlannedCopy } from "./judge-vm.ts";
 import type { MoveContext } from "./judged-move.ts";
 import { PlanNetwork } from "../facts/network/plan-network.ts";
-import type { PlanView } from "../facts/network/plan-network.ts";
+import type { PlanView, StoredVm } from "../facts/network/plan-network.ts";
 import { moveRequest } from "./move-request.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
 import { judgeManagedMove } from "./managed/judge-managed.ts";
 import { fewPerHost } from "../concurrency/few-per-host.ts";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 const nothingPredicted = {
   totalMs: 0,
@@ -64,14 +66,16 @@ export class Verdicts {
   #view: PlanView | undefined;
 
   constructor(
-    { world, snapshot }: Pick<VerdictOptions, "world" | "snapshot">,
+    { world, snapshot, stored }: Pick<VerdictOptions, "world" | "snapshot"> & { readonly stored?: StoredVm },
     judge: Judge,
     known = new KnownVerdicts(),
   ) {
     this.known = known;
     this.of = known.of;
-    this.#judge = judge;
-    this.planView = new PlanNetwork(world, snapshot);
+    // Tests with packets are shared with migrations, so they continue when the target falls silent.
+    this.#judge = async (question, planView, signal) =>
+      await unlessAborted(judge(question, planView, signal), world.knowledge.silent.signalOf(question.target));
+    this.planView = new PlanNetwork(world, snapshot, stored);
   }
 
   /** True if no uplink of the host seems to carry a VLAN of the VM, as in other racks. Plans check such hosts last. */
@@ -129,11 +133,12 @@ function lacksVlan(index: FabricIndex, host: HostName, vlan: number): boolean {
  * checked again when it starts.
  */
 export function moveVerdicts(
-  context: VerdictOptions,
+  given: VerdictOptions,
   options: MoveOptions,
   origin: MoveOrigin,
   known?: KnownVerdicts,
 ): Verdicts {
+  const context = { ...given, world: untilSilent(given.world) };
   const bans = new Map<HostName, Promise<void>>();
   const judge: Judge = async ({ vm, target }, planView, signal) => {
     if ((origin !== "operator" || context.choosesTarget === true) && !bans.has(target))
@@ -164,11 +169,14 @@ export function moveVerdicts(
   return new Verdicts(context, judge, known);
 }
 
-export const startVerdicts = (context: MoveContext, purpose: "start" | "restart"): Verdicts =>
-  new Verdicts(context, async (question, planView, signal) => {
+export function startVerdicts(given: MoveContext, purpose: "start" | "restart"): Verdicts {
+  const context = { ...given, world: untilSilent(given.world) };
+  const stored: StoredVm = async (vm) => (await context.store.definitions.find(vm))?.description;
+  return new Verdicts({ ...context, ...(purpose === "restart" && { stored }) }, async (question, planView, signal) => {
     const { checks, predicted } = await judgeVm({ ...context, planView }, { ...question, purpose }, noCopy, signal);
     return { checks, predicted };
   });
+}
 
 const noCopy = (): PlannedCopy => ({ predicted: nothingPredicted, checks: [] });
 

@@ -10,10 +10,9 @@ import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import { hasTrafficRoutes } from "@trunkline/scheduler";
 import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
-import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
+import { countText, durationText, grouped, isInStandby, messageOf, notChecked, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
-import { controllerLimits } from "../limits.ts";
 import type {
   ClusterPlane,
   FabricAnswer,
@@ -29,153 +28,130 @@ import type { NetworkReading } from "./network-health.ts";
 import { networkMatrix } from "./network-matrix.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
-import { readLinuxHosts } from "./read-hosts.ts";
-import { VmDescriptions } from "./vm-descriptions.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { KnownNetwork } from "./known-network.ts";
+import type { NetworkReadings, ObservedCluster } from "./known-network.ts";
+import { managedReadings, sharedLimits } from "@trunkline/ports";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 const limits = {
-  /** Maximum age of the reading on which alarms are based. */
-  healthMs: 30_000,
-  /** Interval at which the hosts of a larger cluster are read while traffic is measured. */
-  wholeMs: 600_000,
+  /** Age at which a reading proves nothing any more. */
+  staleMs: 120_000,
 } as const;
 
 export interface FabricAccessOptions {
   readonly world: InformedWorld;
-  readonly cluster: Pick<ClusterPlane, "snapshot"> & { own(): Snapshot; observe(signal: AbortSignal): Promise<void> };
+  readonly cluster: Pick<ClusterPlane, "snapshot"> & ObservedCluster;
   readonly log: ServiceLog;
 }
 
-interface RecentReading {
-  readonly atMs: number;
-  readonly reading: Promise<NetworkReading>;
-  health?: Promise<NetworkHealth>;
+interface View {
+  readonly readings: NetworkReadings;
+  readonly reading: NetworkReading;
+  health?: NetworkHealth;
 }
 
 export class FabricAccess implements FabricPlane {
+  readonly known: KnownNetwork;
   readonly #options: FabricAccessOptions;
-
-  readonly descriptions: VmDescriptions;
-  #recent: RecentReading | undefined;
-  #whole: { readonly atMs: number; readonly fabric: Fabric } | undefined;
+  #view: View | undefined;
 
   constructor(options: FabricAccessOptions) {
     this.#options = options;
-    this.descriptions = new VmDescriptions(options.world);
+    this.known = new KnownNetwork(options.world, options.cluster);
   }
 
   async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
-    const atMs = this.#options.world.clock.nowMs();
-    const reading = await this.#readAll(true, signal);
-    // Alarms then report what the user has just seen. An aborted reading lists devices as unread for no reason.
-    if (!signal.aborted && atMs >= (this.#recent?.atMs ?? atMs))
-      this.#recent = { atMs, reading: Promise.resolve(reading) };
-    return reading;
+    return this.#viewOf(await this.known.fresh(signal)).reading;
+  }
+
+  async current(signal?: AbortSignal): Promise<FabricAnswer> {
+    return this.#viewOf(await this.known.current(signal)).reading;
   }
 
   async health(): Promise<NetworkHealth> {
-    const recent = this.#readRecently();
-    return await (recent.health ??= healthOf(recent.reading));
+    try {
+      const view = this.#viewOf(await this.known.current());
+      const health = (view.health ??= healthOf(view.reading));
+      const ageMs = Date.parse(this.#options.world.clock.timestamp()) - Date.parse(view.readings.readAt);
+      if (ageMs < limits.staleMs || health.verdict.state === "bad") return health;
+      return { ...health, verdict: notChecked(`the network was last read ${durationText(ageMs)} ago`) };
+    } catch (error) {
+      const why = messageOf(error);
+      return { verdict: notChecked(why), findings: [], gaps: [{ subject: "the network", why }] };
+    }
   }
 
-  /** Returns a recent fabric with the VMs' NICs, or undefined if it would say nothing about the routes of their traffic. */
+  /** Returns the fabric with the VMs' NICs, or undefined if it would say nothing about the routes of their traffic. */
   async withRoutes(): Promise<Fabric | undefined> {
     const { world } = this.#options;
     const { traffic, settings } = world.knowledge.learned;
     const isLearned = traffic !== undefined || (settings?.sites.length ?? 0) > 0;
     if (!isLearned && !hasTrafficRoutes((await world.fabricDocument()) ?? emptyFabric)) return undefined;
-    return (await this.#readRecently().reading).fabric;
+    return (await this.current()).fabric;
   }
 
-  /** Returns a fabric with the VMs' NICs. In a large cluster, it may be some minutes old. */
-  async withVms(): Promise<Fabric> {
-    const { clock, inventory } = this.#options.world;
-    if (inventory.hosts.length <= controllerLimits.watchedHosts) return (await this.#readRecently().reading).fabric;
-    if (this.#whole === undefined || clock.nowMs() - this.#whole.atMs >= limits.wholeMs) {
-      const { fabric } = await this.#readAll(false, clock.deadline(limits.wholeMs));
-      this.#whole = { atMs: clock.nowMs(), fabric };
-    }
-    return this.#whole.fabric;
-  }
-
-  /** Makes the next question read the network again, because new samples or test results have arrived. */
+  /** Makes the next view use new samples, test results and states of hosts. Reads nothing. */
   outdate(): void {
-    if (this.#options.world.inventory.hosts.length <= controllerLimits.watchedHosts) this.#recent = undefined;
+    this.#view = undefined;
   }
 
-  #readRecently(): RecentReading {
-    const { clock, inventory } = this.#options.world;
-    const atMs = clock.nowMs();
-    if (this.#recent === undefined || atMs - this.#recent.atMs >= limits.healthMs) {
-      const deadline = clock.deadline(sharedLimits.questionMs);
-      const isLarge = inventory.hosts.length > controllerLimits.watchedHosts;
-      this.#recent = { atMs, reading: isLarge ? this.#readSwitches(deadline) : this.#readAll(false, deadline) };
-    }
-    return this.#recent;
+  #viewOf(readings: NetworkReadings): View {
+    if (this.#view?.readings === readings) return this.#view;
+    const view = { readings, reading: this.#merge(readings) };
+    this.#view = view;
+    return view;
   }
 
-  async #readSwitches(signal: AbortSignal): Promise<NetworkReading> {
-    const answer = await this.read(signal);
-    return { ...answer, gaps: gapsOf("switch", answer.silent), isPartial: true };
-  }
-
-  /** @param isFresh false uses the last regular reading of physical switches, and reads few known VMs again. */
-  async #readAll(isFresh: boolean, signal: AbortSignal): Promise<NetworkReading> {
+  #merge({ readAt, document, ...read }: NetworkReadings): NetworkReading {
     const { world, cluster } = this.#options;
-    await cluster.observe(signal);
+    const { knowledge, inventory } = world;
     const snapshot = cluster.own();
-    const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
-    const readAt = world.clock.timestamp();
-    const reading = readFabric(world, signal, { freshAt: isFresh ? "all" : [] });
-    const [hosts, { vms, placed, hosts: places, silent }] = await Promise.all([
-      readLinuxHosts(world, up, reading, signal),
-      this.descriptions.read(snapshot, signal, isFresh ? "many" : "few"),
-      reading,
-    ]);
-    const unread = [...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const]));
-    const down = snapshot.hosts.flatMap(({ name, reach }) =>
-      reach.kind === "unreachable" ? [[name, reach.why] as const] : [],
+    const down = new Map<string, string>(
+      snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "unreachable" ? [[name, reach.why] as const] : [])),
     );
-    const placements = { ...placementsOf(snapshot), get: (vm: string) => places.get(vm) };
-    const answer = await answerOf(world, { reading: await reading, hosts, vms, placements });
+    const placed = read.vms.placed.filter(({ host }) => !down.has(host));
+    const hosts = new Map([...read.hosts].filter(([host]) => !down.has(host)));
+    const hostOf = (vm: string): string | undefined => {
+      const host = read.vms.hosts.get(vm);
+      return host === undefined || down.has(host) ? undefined : host;
+    };
+    const fabric = fabricNow({
+      document: document.known ? document.value : undefined,
+      inventory,
+      reading: { ...read.reading, learned: knowledge.learned, managed: managedReadings(world) },
+      hosts,
+      vms: placed.map(({ vm }) => vm),
+      placements: { ...placementsOf(snapshot), get: hostOf },
+    });
+    const unread = [
+      ...read.vms.silent,
+      ...[...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const])),
+    ];
     // A host in standby runs no VM, and its network is tested when it wakes.
     const asleep = new Set<string>(
-      cluster
-        .own()
-        .hosts.flatMap((host) => (isInStandby(host) || host.standby?.phase === "turning-off" ? [host.name] : [])),
+      snapshot.hosts.flatMap((host) => (isInStandby(host) || host.standby?.phase === "turning-off" ? [host.name] : [])),
     );
     const awake = (devices: Iterable<readonly [string, string]>) => [...devices].filter(([name]) => !asleep.has(name));
+    // A host that does not answer has its own alarm.
+    const unexplained = (devices: Iterable<readonly [string, string]>) =>
+      awake(devices).filter(([name]) => !down.has(name) && !read.down.has(name));
     const tested = snapshot.hosts.flatMap(({ name }) => (asleep.has(name) ? [] : [name]));
-    const { knowledge } = world;
-    // Judging the ports for each network on each host would block the controller of a large cluster for minutes.
-    const hasOnlyPackets = world.inventory.hosts.length > controllerLimits.watchedHosts;
+    const { silent } = read.reading;
+    const sources = { knowledge, inventory, fabric, readAt, silent, snapshot, hosts: tested, vms: placed };
     return {
-      ...answer,
-      matrix:
-        tested.length === 0 || (hasOnlyPackets && knowledge.hostChecks.size === 0)
-          ? undefined
-          : networkMatrix({
-              knowledge,
-              inventory: world.inventory,
-              fabric: hasOnlyPackets ? emptyFabric : answer.fabric,
-              readAt,
-              silent: answer.silent,
-              snapshot,
-              hosts: tested,
-              vms: placed,
-            }),
-      silent: new Map(awake([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)])),
-      gaps: new Map([
-        ...gapsOf("the network of", awake([...silent, ...unread])),
-        ...gapsOf("switch", awake(answer.silent)),
-      ]),
+      fabric,
+      readAt,
+      documentProblem: document.known ? undefined : document.why,
+      matrix: tested.length === 0 ? undefined : networkMatrix(sources),
+      silent: new Map(awake([...unread, ...silent, ...down, ...managedGaps(world, fabric)])),
+      gaps: new Map([...gapsOf("the network of", unexplained(unread)), ...gapsOf("switch", unexplained(silent))]),
     };
   }
 
   async read(signal: AbortSignal): Promise<FabricAnswer> {
     const { world, cluster } = this.#options;
     await cluster.observe(signal);
-    return await askFabric(world, cluster.snapshot(), signal);
+    return await askFabric(untilSilent(world), cluster.snapshot(), signal);
   }
 
   async observe(
@@ -184,7 +160,7 @@ export class FabricAccess implements FabricPlane {
   ): Promise<FabricObservations & { readonly document: Fabric | undefined }> {
     const { world } = this.#options;
     const document = await world.fabricDocument();
-    return { ...(await observeFabric(world, listenMs, signal)), document };
+    return { ...(await observeFabric(untilSilent(world), listenMs, signal)), document };
   }
 
   async switches(signal: AbortSignal): Promise<readonly SwitchStatus[]> {
@@ -199,7 +175,7 @@ export class FabricAccess implements FabricPlane {
   ): Promise<readonly PortChange[]> {
     const { world, log } = this.#options;
     const changed = await changePorts(world, changes, signal);
-    this.#recent = undefined;
+    this.known.outdate();
     for (const { device, port } of changed) log.info(`${actor} changed the VLANs of port ${port} on ${device}`);
     return changed;
   }

@@ -12,10 +12,13 @@ import { StoredReadings } from "../knowledge/stored-readings.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
+import type { FabricReading } from "./read-fabric.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { Signal } from "../concurrency/signal.ts";
 import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
 import { hostCards } from "./measurements.ts";
+import { untilSilent } from "../knowledge/silent-hosts.ts";
+import { MigrationTraffic } from "./migration-traffic.ts";
 
 const limits = {
   networkCycleMs: 15_000,
@@ -26,21 +29,29 @@ const limits = {
   cardsMs: 30_000,
 } as const;
 
+export interface SwitchesRead {
+  readonly reading: FabricReading;
+  /** The start of the reading. */
+  readonly readAt: string;
+}
+
 export class NetworkLoop {
   readonly readings: StoredReadings;
-  /** Emits the links after each regular reading. */
-  readonly observed = new Signal<readonly NetworkLink[]>();
+  /** Emits after each regular reading. */
+  readonly observed = new Signal<SwitchesRead | undefined>();
+  readonly migrations = new MigrationTraffic();
   readonly #world: InformedWorld;
   readonly #meter: PortMeter;
   readonly #abortController = new AbortController();
   #links: readonly NetworkLink[] | undefined;
+  #switches: SwitchesRead | undefined;
   #document: Fabric | undefined;
   #cycles: Promise<void> | undefined;
 
   constructor(world: InformedWorld, store: Store) {
     this.readings = new StoredReadings(world, store);
-    this.#world = world;
-    this.#meter = new PortMeter(world);
+    this.#world = untilSilent(world);
+    this.#meter = new PortMeter(this.#world);
   }
 
   /** Links of the network. Returns the same array until the next reading, and undefined before the first one. */
@@ -55,8 +66,9 @@ export class NetworkLoop {
 
   start(snapshot: () => Snapshot): void {
     const cycle = async (): Promise<void> => {
+      this.#switches = undefined;
       await this.#observe(limits.networkPollMs);
-      this.observed.emit(this.#links ?? []);
+      this.observed.emit(this.#switches);
       await this.readings.prune();
       await this.readings.save();
     };
@@ -85,6 +97,7 @@ export class NetworkLoop {
    * the previous one.
    */
   async observe(signal: AbortSignal): Promise<void> {
+    const readAt = this.#world.clock.timestamp();
     const [reading, document, loadOf] = await Promise.all([
       readFabric(this.#world, signal),
       tryRead(this.#world.fabricDocument()),
@@ -99,7 +112,8 @@ export class NetworkLoop {
       placements: { get: () => undefined, loadOf },
     });
     this.#world.knowledge.fabric = fabric;
-    this.#links = networkLinks(fabric);
+    this.#links = this.migrations.addTo(networkLinks(fabric), fabric, Date.parse(readAt));
+    this.#switches = { reading, readAt };
   }
 
   /** Omits hosts whose cables and migration network the inventory describes. */

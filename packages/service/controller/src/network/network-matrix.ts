@@ -6,7 +6,6 @@ import { listText } from "@trunkline/model";
 import type { HostName, Inventory, MatrixCell, MatrixRow, NetworkMatrix, Snapshot } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
 import type { Knowledge } from "../knowledge/knowledge.ts";
-import { controllerLimits } from "../limits.ts";
 
 export interface MatrixSources {
   readonly knowledge: Knowledge;
@@ -73,7 +72,7 @@ export function networkMatrix(sources: MatrixSources): NetworkMatrix {
 
 /** @param found absent if the state comes from the current fabric. */
 function cellOf(
-  { knowledge, inventory, hosts, rules }: MatrixSources & { readonly rules: RuleIndex },
+  { knowledge, hosts, rules }: MatrixSources & { readonly rules: RuleIndex },
   { id, users }: UsedNetwork,
   host: HostName,
   { state, message, fix, testedAt }: CellState,
@@ -100,8 +99,7 @@ function cellOf(
   const there = affected.filter((user) => user.host === host);
   // The packets of one VM do not show on which side the fault lies.
   if (there.length === 0 || bytes !== undefined || (found?.by === "vm" && found.isCertain !== true)) return missing;
-  const isWatched = inventory.hosts.length <= controllerLimits.watchedHosts;
-  if (!isWatched || testedAt === undefined || !there.every((user) => knowledge.hasArrivedSinceTest(user)))
+  if (testedAt === undefined || !there.every((user) => knowledge.hasArrivedSinceTest(user)))
     return { ...missing, cutOff: namesOf(there) };
   const before = `the result before ${listText(namesOf(there))} arrived was: ${message}`;
   return { ...missing, message: `a new test follows within seconds; ${before}` };

@@ -35,19 +35,23 @@ export interface ReadOptions {
   readonly down?: ReadonlySet<string>;
   /** Hosts whose physical switches are read again first. Otherwise their last regular reading counts. */
   readonly freshAt?: readonly string[] | "all";
+  /** Only the virtual switches of `hosts` are read. The others keep the result of `reading`. */
+  readonly only?: { readonly hosts: ReadonlySet<string>; readonly reading: FabricReading };
 }
 
 export async function readFabric(
   world: InformedWorld,
   signal: AbortSignal,
-  { down = new Set(), freshAt = [] }: ReadOptions = {},
+  { down = new Set(), freshAt = [], only }: ReadOptions = {},
 ): Promise<FabricReading> {
-  const bridges = new Map<string, readonly SwitchBridge[]>();
+  const kept = new Map([...(only?.reading.bridges ?? [])].filter(([name]) => only?.hosts.has(name) === false));
+  const bridges = new Map(kept);
   const silent = new Map<string, string>();
   setMaxListeners(controllerLimits.concurrentQuestions, signal);
   const [statuses] = await Promise.all([
     readPhysical(world, freshAt, signal),
     ...world.virtualSwitches().map(async (device) => {
+      if (kept.has(device.name)) return;
       if (down.has(device.name)) {
         silent.set(device.name, `${device.name} does not answer`);
         return;
@@ -81,7 +85,10 @@ export async function readFabric(
     );
   const answeredAt = new Map(statuses.map(({ name, readAt }) => [name, readAt ?? undefined]));
   const earlierPorts = new Map(
-    everything.map((device) => [device.name, world.knowledge.recordPorts(device, answeredAt.get(device.name))]),
+    // A kept result must not replace a newer one in the record.
+    everything
+      .filter(({ name }) => !kept.has(name))
+      .map((device) => [device.name, world.knowledge.recordPorts(device, answeredAt.get(device.name))]),
   );
   for (const [name, why] of silent) {
     const readAt = world.knowledge.readings.get(name)?.readAt;
@@ -90,7 +97,7 @@ export async function readFabric(
   const found = world.knowledge.recordCables(statuses, foundLinks(statuses, known), known);
   return {
     devices: everything,
-    earlierPorts,
+    earlierPorts: new Map([...(only?.reading.earlierPorts ?? []), ...earlierPorts]),
     found,
     bridges,
     silent,

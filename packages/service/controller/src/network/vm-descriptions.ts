@@ -38,6 +38,11 @@ export class VmDescriptions {
     this.#world = world;
   }
 
+  /** Makes the next call read the VM again. */
+  outdate(vm: VmId): void {
+    this.#cached.delete(vm);
+  }
+
   async read(
     snapshot: { readonly vms: readonly SeenVm[] },
     signal: AbortSignal,

@@ -15,7 +15,6 @@ import type {
   BulkAction,
   BulkPlan,
   BulkTask,
-  ClusterVerdict,
   CopyPoint,
   CpuBaseline,
   Evacuation,
@@ -45,6 +44,7 @@ import type {
   PowerAutomation,
   PowerOverview,
   Prediction,
+  ProblemList,
   RememberedNames,
   ResourceClaims,
   ResourcePool,
@@ -78,12 +78,14 @@ import type { TaskPlane } from "./task-plane.ts";
 export interface FabricAnswer {
   readonly fabric: Fabric;
   readonly silent: ReadonlyMap<string, string>;
-  readonly documentProblem?: string;
+  readonly documentProblem?: string | undefined;
+  /** When the switches were read. Absent: just now. */
+  readonly readAt?: string | undefined;
   /** Absent if no libvirt host was read. */
   readonly matrix?: NetworkMatrix | undefined;
 }
 
-export interface NetworkHealth extends Pick<FabricAnswer, "matrix"> {
+export interface NetworkHealth extends Pick<FabricAnswer, "matrix" | "readAt"> {
   readonly verdict: StatusVerdict;
   readonly findings: readonly Finding[];
   /** Absent if the network could not be read. */
@@ -234,6 +236,8 @@ export interface FailoverPlane {
   audit(signal: AbortSignal): Promise<VmAudit>;
   /** Returns the VMs that should be on a host which no longer has them. They can start from their stored definitions. */
   missingVms(): Promise<readonly VmObservation[]>;
+  /** Leaves out the last known copies of VMs that a failover has restarted on other hosts. */
+  withoutOldCopies(snapshot: Snapshot): Snapshot;
   /** Returns the VMs that did not get libvirt's autostart back before their host left the inventory. */
   lostAutostarts(): readonly LastSeenVm[];
   powerProblems(): readonly { readonly host: HostName; readonly why: string }[];
@@ -380,7 +384,7 @@ export interface HostPlane {
   /** Cancels queued migrations of the evacuation. Running ones finish, and VMs return only with `returnVms`. */
   exitMaintenance(host: HostName, actor: string): Promise<HostObservation>;
   /**
-   * Moves the VMs back that left the host because of maintenance. null: no VM can return.
+   * Moves the VMs back that left the host because of maintenance or a failover. null: no VM can return.
    * @throws host.unknown, host.in-maintenance, host.in-quarantine, batch.refused if no VM passes its checks.
    */
   returnVms(host: HostName, actor: string, signal: AbortSignal): Promise<Batch | null>;
@@ -411,7 +415,9 @@ export interface FabricPlane {
   read(signal: AbortSignal): Promise<FabricAnswer>;
   /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running and paused VMs. */
   readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
-  /** Checks the result of a recent `readWithHosts`, or reads the network again. Never rejects. */
+  /** Returns the same from the last reading. Only a process without the regular readings reads the network. */
+  current(signal: AbortSignal): Promise<FabricAnswer>;
+  /** Checks the result of `current`. Never rejects. */
   health(): Promise<NetworkHealth>;
   /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
   observe(
@@ -424,7 +430,7 @@ export interface FabricPlane {
 }
 
 export interface ReadinessPlane {
-  /** Tests the networks and the settings of all hosts that answer. `FabricPlane.readWithHosts` returns the results. */
+  /** Tests the networks and the settings of all hosts that answer. `FabricPlane.current` returns the results. */
   test(signal: AbortSignal): Promise<void>;
 }
 
@@ -457,8 +463,9 @@ export interface AlarmPlane {
   test(): Promise<readonly { readonly name: string; readonly problem: string | null }[]>;
 }
 
-export interface VerdictPlane {
-  list(): Promise<readonly ClusterVerdict[]>;
+export interface ProblemPlane {
+  /** Asks no host while a controller runs. */
+  list(signal: AbortSignal): Promise<ProblemList>;
 }
 
 export interface SlowdownPlane {
@@ -468,7 +475,7 @@ export interface SlowdownPlane {
 
 export interface ControlPlane {
   readonly slowdowns: SlowdownPlane;
-  readonly verdicts: VerdictPlane;
+  readonly problems: ProblemPlane;
   readonly alarms: AlarmPlane;
   readonly tasks: TaskPlane;
   readonly loads: LoadPlane;

@@ -24,10 +24,9 @@ export interface StoppedByDisk {
 }
 
 export interface StoragePlane {
-  /** Reads all hosts. The fullest pool is the first. */
-  pools(signal: AbortSignal): Promise<StoragePoolList>;
-  /** Reads all hosts. */
-  disks(signal: AbortSignal): Promise<DiskUseList>;
+  /** The fullest pool is the first. @param isFresh reads all hosts, instead of using their last readings. */
+  pools(signal: AbortSignal, isFresh?: boolean): Promise<StoragePoolList>;
+  disks(signal: AbortSignal, isFresh?: boolean): Promise<DiskUseList>;
   leftovers(signal: AbortSignal): Promise<readonly LeftoverStatus[]>;
   /** Deletes the file. @throws leftover.unknown, leftover.needed, host.unreachable, host.failed, store.failed. */
   removeLeftover(id: string, actor: string, signal: AbortSignal): Promise<void>;

@@ -234,12 +234,11 @@ test.each([{}, { hasOtherNames: true }])(
   },
 );
 
-test("a cluster of 65 hosts has a matrix only after a requested test, which finds its gap", async () => {
-  await play({ hosts: 65, networks: 1 }, async ({ service, lack }) => {
+test("a cluster of 65 hosts finds its gap without a request", async () => {
+  await play({ hosts: 65, networks: 1 }, async ({ service, lack, minutes }) => {
     lack("h3", 100);
-    expect((await service.fabric.readWithHosts(never)).matrix).toBeUndefined();
-    await service.readiness.test(never);
-    const cells = (await service.fabric.readWithHosts(never)).matrix?.networks[0]?.cells ?? [];
+    await minutes(4);
+    const cells = (await service.fabric.current(never)).matrix?.networks[0]?.cells ?? [];
     expect(cells.filter(({ state }) => state !== "ok")).toMatchObject([{ host: h3, state: "missing" }]);
   });
 });

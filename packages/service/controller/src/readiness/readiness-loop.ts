@@ -9,7 +9,6 @@ import { withOwnSignal } from "../concurrency/own-signal.ts";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import { Signal } from "../concurrency/signal.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
-import { controllerLimits } from "../limits.ts";
 import type { NetworkSettings } from "../network/measurements.ts";
 import type { VmDescriptions } from "../network/vm-descriptions.ts";
 import { testHosts } from "./test-hosts.ts";
@@ -114,7 +113,6 @@ export class ReadinessLoop {
       world,
       settings: { testIntervalMs = 0 },
     } = this.#options;
-    if (world.inventory.hosts.length > controllerLimits.watchedHosts) return false;
     const { atMs, subjects, hasChanged } = this.#last;
     const ageMs = world.clock.nowMs() - atMs;
     if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;

@@ -40,7 +40,7 @@ export interface TrafficLoopOptions {
   readonly world: InformedWorld;
   readonly settings: NetworkSettings;
   readonly snapshot: () => Snapshot;
-  readonly fabric: Pick<FabricAccess, "withVms" | "withRoutes" | "outdate">;
+  readonly fabric: Pick<FabricAccess, "current" | "withRoutes" | "outdate">;
   readonly publish: (events: readonly ClusterEvent[]) => Promise<unknown>;
   readonly log: ServiceLog;
 }
@@ -131,7 +131,7 @@ export class TrafficLoop implements TrafficPlane {
 
   async #round(signal: AbortSignal): Promise<void> {
     const { world, fabric } = this.#options;
-    const index = indexFabric(await fabric.withVms());
+    const index = indexFabric((await fabric.current()).fabric);
     const nics = nicsByMac(index);
     const results = await this.#sampleAll(nics, signal);
     signal.throwIfAborted();

@@ -42,7 +42,7 @@ it("the dry run and the run leave out the same hosts, and send no command to a h
 
 it("a dry run that runs out of time says so, instead of blocking VMs for the interrupted checks", async () => {
   await UpdateScenario.play(clusterOf(3), async ({ cluster, service }) => {
-    cluster.hooks.onCall = ({ name }) => (name === "software" ? undefined : { delayMs: 7_000 });
+    cluster.hooks.onCall = ({ name }) => (name === "software" || name === "survey" ? undefined : { delayMs: 7_000 });
     const { hosts } = await service.updates.preview({ hosts: [hostName("h1")], options }, never);
     expect(hosts[0]?.problems).toEqual([expect.stringContaining("repeat the dry run")]);
   });

@@ -58,12 +58,6 @@ function fullWhileMoving(
   const roomBps = capacityBps * utilisationRatio - baseBps;
   if (movesGiveWay === true && roomBps > 0) return [];
   const rates = report.moves.filter(({ endpoint }) => load.moves.includes(endpoint));
-  const seconds = Math.max(
-    0,
-    ...rates.map((rate) =>
-      rate.kind === "unknown" || rate.bps === 0 ? 0 : (bytesOf(index, rate.endpoint) * bitsPerByte) / rate.bps,
-    ),
-  );
   const lost = load.displacedBps === undefined ? "" : `, other traffic loses ${rateText(load.displacedBps)}`;
   const uncertainties = [...load.doubts, ...rates.flatMap((rate) => ("doubts" in rate ? rate.doubts : []))];
   return [
@@ -72,7 +66,7 @@ function fullWhileMoving(
       severity: "warn",
       certainty: uncertainties.length === 0 ? "yes" : "unknown",
       subjects: [load.link, load.from, ...load.moves],
-      message: `migrating ${listText(load.moves.map((name) => `${name}${memoryText(index, name)}`))} loads ${load.link} from ${load.from} to ${ratioText(during.value)}, together with ${rateText(baseBps)} of other traffic${lost}${seconds > 0 ? `, for ${figureText(seconds)} s` : ""}; ${roomBps > 0 ? `limit the migration to ${rateText(roomBps)}` : "the link is full even without the migration"}`,
+      message: `migrating ${listText(load.moves.map((name) => `${name}${memoryText(index, name)}`))} loads ${load.link} from ${load.from} to ${ratioText(during.value)}, together with ${rateText(baseBps)} of other traffic${lost}; ${roomBps > 0 ? `limit the migration to ${rateText(roomBps)}` : "the link is full even without the migration"}`,
       figures: [
         { name: "load", before: baseBps, after: duringBps, unit: "bps" },
         { name: "utilisation", before: base.value, after: during.value, unit: "ratio" },
@@ -91,12 +85,6 @@ function fullWhileMoving(
     },
   ];
 }
-
-const bitsPerByte = 8;
-const bytesPerMiB = 1024 ** 2;
-
-const bytesOf = (index: FabricIndex, endpoint: string): number =>
-  (index.endpoint(endpoint)?.memoryMiB ?? 0) * bytesPerMiB;
 
 function memoryText(index: FabricIndex, endpoint: string): string {
   const memoryMiB = index.endpoint(endpoint)?.memoryMiB;

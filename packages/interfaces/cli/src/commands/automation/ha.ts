@@ -51,7 +51,7 @@ export function addHaCommands(program: Command): void {
 
 async function status(options: GlobalOptions): Promise<void> {
   await withClient(options, { acts: false, needsService: true }, async ({ client }) => {
-    const now = await client.call("failover.status", {}, { signal: requestTimeout() });
+    const now = await client.call("failover.status", { query: { fresh: true } }, { signal: requestTimeout() });
     const plans: FailoverPlan[] = [];
     // Hosts in these phases have a plan for their VMs. In later phases, the records of the VMs show the result.
     for (const { host, phase } of now.hosts)

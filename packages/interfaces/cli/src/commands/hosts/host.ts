@@ -107,7 +107,10 @@ function addMaintenanceCommands(host: Command): void {
   maintenance
     .command("exit")
     .argument("<host>", "name of the host")
-    .option("--return", "migrate the VMs back that left the host because of maintenance; works later, too")
+    .option(
+      "--return",
+      "migrate the VMs back that left the host because of maintenance or a failover; works later, too",
+    )
     .option("--no-wait", "return immediately; the controller continues")
     .description("end maintenance or cancel the evacuation")
     .action(async (name: string, _: unknown, command: Command) => {

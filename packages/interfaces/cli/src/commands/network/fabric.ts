@@ -63,6 +63,7 @@ export function addFabricCommands(program: Command): void {
   fabric
     .command("show")
     .option(...fileOption)
+    .option("--fresh", "read the network, instead of showing the controller's last reading")
     .description("show sites, devices, segments and gateways")
     .action(async (_: unknown, command: Command) => {
       await show(command.optsWithGlobals<FabricOptions>());
@@ -121,7 +122,7 @@ export function addFabricCommands(program: Command): void {
 }
 
 async function show(options: FabricOptions): Promise<void> {
-  const described = await openFabric(options);
+  const described = await openFabric({ ...options, fresh: options.fresh ?? false });
   const fabric = withTraffic(described);
   if (options.json === true) {
     printJson({ ...fabric, document: writeFabricDocument(described) });

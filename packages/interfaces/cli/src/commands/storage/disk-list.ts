@@ -16,6 +16,7 @@ const orders = {
 } as const;
 
 interface ListOptions extends GlobalOptions {
+  readonly fresh?: boolean;
   readonly sort?: keyof typeof orders;
 }
 
@@ -33,16 +34,21 @@ export function addDiskListCommands(disk: Command): void {
         "order of the rows; sizes: largest first (default: allocated)",
       ).choices(Object.keys(orders)),
     )
+    .option("--fresh", "read the hosts, instead of showing the controller's last reading")
     .description("list disks with their storage pool, and other VMs that use the same image")
     .action(async (vm: string | undefined, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<ListOptions>();
-      const { items, silent } = await withClient(options, { acts: false }, async ({ client }) => {
-        return await client.call("storage.disks", { query: { vm } }, { signal: requestTimeout() });
+      const { items, silent, readAt } = await withClient(options, { acts: false }, async ({ client }) => {
+        return await client.call(
+          "storage.disks",
+          { query: { vm, fresh: options.fresh } },
+          { signal: requestTimeout() },
+        );
       });
       if (options.json === true)
-        printJson({ disks: options.sort === undefined ? items : items.toSorted(orders[options.sort]), silent });
+        printJson({ disks: options.sort === undefined ? items : items.toSorted(orders[options.sort]), silent, readAt });
       else printText(diskListText(items.toSorted(orders[options.sort ?? "allocated"]), options.verbose));
-      for (const line of silentLines(silent)) note(line);
+      for (const line of silentLines(silent, readAt)) note(line);
     });
   disk
     .command("leftovers")

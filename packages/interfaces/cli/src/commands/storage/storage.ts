@@ -20,15 +20,16 @@ export function addStorageCommands(program: Command): void {
   const storage = program.command("storage").description("storage pools: free space, growth, balance");
   storage
     .command("list")
+    .option("--fresh", "read the hosts, instead of showing the controller's last reading")
     .description("list storage pools, the fullest first")
     .action(async (_: unknown, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions>();
-      const { items, silent } = await withClient(options, { acts: false }, async ({ client }) => {
-        return await client.call("storage.pools", {}, { signal: requestTimeout() });
+      const options = command.optsWithGlobals<GlobalOptions & { readonly fresh?: boolean }>();
+      const { items, silent, readAt } = await withClient(options, { acts: false }, async ({ client }) => {
+        return await client.call("storage.pools", { query: { fresh: options.fresh } }, { signal: requestTimeout() });
       });
-      if (options.json === true) printJson({ pools: items, silent });
+      if (options.json === true) printJson({ pools: items, silent, readAt });
       else printText(storageListText(items));
-      for (const line of silentLines(silent)) note(line);
+      for (const line of silentLines(silent, readAt)) note(line);
     });
   storage
     .command("balance")

@@ -15,7 +15,7 @@ const tenantVlan = 10;
 
 export async function migrateWithoutVlan(client: Client, vm: string, target: HostName): Promise<MoveReport> {
   const end = { device: "sw1", port: `p-${target}` };
-  const { fabric } = await client.call("fabric.show", {}, { signal: requestTimeout("long") });
+  const { fabric } = await client.call("fabric.show", { query: { fresh: true } }, { signal: requestTimeout("long") });
   const whole = indexFabric(fabric).port(end)?.vlans;
   if (whole?.kind !== "trunk" || whole.trunks === "all")
     throw new TrunklineError("lab.failed", `port ${end.port} of ${end.device} has no list of VLANs`, {

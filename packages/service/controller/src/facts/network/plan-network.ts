@@ -41,10 +41,14 @@ interface DescribedVm {
   readonly host: HostName;
 }
 
+/** Returns the stored definition of a VM whose host does not answer. */
+export type StoredVm = (vm: VmId) => Promise<VmDescription | undefined>;
+
 export class PlanNetwork {
   readonly #world: InformedWorld;
   readonly #placements: Placements;
   readonly #down: ReadonlySet<string>;
+  readonly #stored: StoredVm | undefined;
   readonly #asked = new Map<VmId, DescribedVm | undefined>();
   readonly #parts = new Map<string, Promise<VmParts | undefined>>();
   #reading: Promise<FabricReading> | undefined;
@@ -52,8 +56,9 @@ export class PlanNetwork {
   #hosts: Promise<HostReadings> | undefined;
   #view: PlanView | undefined;
 
-  constructor(world: InformedWorld, snapshot: Snapshot) {
+  constructor(world: InformedWorld, snapshot: Snapshot, stored?: StoredVm) {
     this.#world = world;
+    this.#stored = stored;
     this.#placements = placementsOf(snapshot);
     const down = snapshot.hosts.filter(({ reach }) => reach.kind === "unreachable");
     this.#down = new Set(down.map(({ name }) => name));
@@ -111,9 +116,8 @@ export class PlanNetwork {
   }
 
   async #describe({ id, host, isLastSeen }: VmObservation, signal: AbortSignal): Promise<DescribedVm | undefined> {
-    if (isLastSeen) return undefined;
     try {
-      const vm = await this.#world.hypervisor(host).describeVm(id, signal);
+      const vm = await (isLastSeen ? this.#stored?.(id) : this.#world.hypervisor(host).describeVm(id, signal));
       return vm === undefined ? undefined : { vm, host };
     } catch (error) {
       if (error instanceof TrunklineError) return undefined;

@@ -116,7 +116,7 @@ it.each([10_000, 1])(
         const { cluster } = played;
         cluster.outsider.shutDownHost("h1", { offAfterMs });
         await wait(played, 50);
-        expect(await alarmLines(played)).toEqual(["critical host-silent web1 db"]);
+        expect(await alarmLines(played)).toEqual(["critical host-silent db web1"]);
         expect(cluster.runningOn("web1")).toEqual([]);
         await wait(played, 180);
         expect([...cluster.runningOn("web1"), ...cluster.runningOn("db")]).toHaveLength(2);

@@ -86,7 +86,7 @@ export class RateLimiter implements RateOffers {
     return busy.length === 0 ? undefined : await roomOn(this.#world, busy, signal);
   }
 
-  /** A load that includes migrations does not show the other traffic. */
+  /** Beside migrations, the other traffic is only an estimate, which must not slow the next one. */
   #carriedMoves(direction: string, since = ""): boolean {
     return (
       (this.#usedUntil.get(direction) ?? "") > since ||
