@@ -54,6 +54,15 @@ export default defineConfig({
     license: { fileName: "licences.md" },
     chunkSizeWarningLimit: 1_000,
     rolldownOptions: {
+      // Each file costs a request. Without these groups, every set of pages that share a module gets a file.
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: "frame", tags: ["$initial"] },
+            { name: "shared", minShareCount: 2, entriesAware: true, entriesAwareMergeThreshold: 60_000 },
+          ],
+        },
+      },
       onLog: (level, log, handle) => {
         // Packages mark code for servers with directives. These pages run in browsers only.
         if (log.code !== "MODULE_LEVEL_DIRECTIVE") handle(level, log);

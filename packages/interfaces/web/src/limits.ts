@@ -5,6 +5,8 @@ export const limits = {
   liveUpdateMs: 250,
   /** Minimum interval between refreshes that events cause. */
   eventRefreshMs: 1_000,
+  /** Time after a first event in which further events are gathered. */
+  eventGatherMs: 150,
   /**
    * Refresh interval of measured data. The service polls hosts every few seconds, so shorter intervals would show
    * nothing new.

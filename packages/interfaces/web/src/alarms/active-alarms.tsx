@@ -1,25 +1,27 @@
 /** Shows the active alarms in the header and on their objects. One request serves all rows of a list. */
-import { createContext, useContext } from "react";
+import { createContext, useContext, useMemo } from "react";
 import type { ReactNode } from "react";
 import { useLocation } from "react-router";
-import { alarmsAbout, incidentsOf } from "@trunkline/model";
-import type { Alarm, AlarmObject } from "@trunkline/model";
+import { alarmsAbout, problemsIn } from "@trunkline/model";
+import type { AlarmObject, ClusterProblem } from "@trunkline/model";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 import { useAnswer } from "../data/use-answer.ts";
 import { limits } from "../limits.ts";
 import { plural } from "../show/units.ts";
 
-const none: readonly Alarm[] = [];
+const none: readonly ClusterProblem[] = [];
 /** null: the request failed. */
-const Alarms = createContext<readonly Alarm[] | null>(none);
+const Alarms = createContext<readonly ClusterProblem[] | null>(none);
 
 export function ActiveAlarms({ children }: { readonly children: ReactNode }) {
   const { data, error } = useAnswer("alarms.list", {}, { everyMs: limits.slowRefreshMs });
-  return <Alarms.Provider value={data?.items ?? (error === null ? none : null)}>{children}</Alarms.Provider>;
+  const alarms = useMemo(() => data && problemsIn(data).filter(({ isAlarm }) => isAlarm), [data]);
+  return <Alarms.Provider value={alarms ?? (error === null ? none : null)}>{children}</Alarms.Provider>;
 }
 
-export const useAlarmsOf = (object: AlarmObject): readonly Alarm[] => alarmsAbout(useContext(Alarms) ?? none, object);
+export const useAlarmsOf = (object: AlarmObject): readonly ClusterProblem[] =>
+  alarmsAbout(useContext(Alarms) ?? none, object);
 
 export function AlarmCount() {
   const alarms = useContext(Alarms);
@@ -42,13 +44,13 @@ export function AlarmMark({ of }: { readonly of: AlarmObject }) {
   );
 }
 
-function CountLabel({ alarms }: { readonly alarms: readonly Alarm[] }) {
+function CountLabel({ alarms }: { readonly alarms: readonly ClusterProblem[] }) {
   return (
     <StateLabel
       status={alarms.some(({ severity }) => severity === "critical") ? "danger" : "warning"}
       title={alarms[0]?.title}
     >
-      {plural(incidentsOf(alarms).length, "alarm")}
+      {plural(alarms.length, "alarm")}
     </StateLabel>
   );
 }

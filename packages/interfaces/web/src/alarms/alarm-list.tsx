@@ -1,4 +1,4 @@
-import type { Alarm, AlarmObject, Incident, TrunklineError } from "@trunkline/model";
+import type { AlarmObject, ClusterProblem } from "@trunkline/model";
 import { Button } from "@patternfly/react-core";
 import { useState } from "react";
 import type { ReactNode } from "react";
@@ -21,34 +21,18 @@ import "./alarm-list.css";
 const severities = {
   critical: { status: "danger", text: "Critical" },
   warning: { status: "warning", text: "Warning" },
+  info: { status: "info", text: "Note" },
 } as const;
 
 /** A longer reason or command is folded, so that one alarm does not push the others off the screen. */
 const openChars = 240;
-
-const pageOf = ({ id, kind, move, vm, host }: Alarm): readonly [address: string, subject: string] => {
-  if (kind === "move-failed" && move !== undefined) return [`/moves/${move}`, "migration"];
-  if (kind === "update-paused" || kind === "update-failed") return ["/updates", "updates"];
-  if (kind === "failover-reserve" || kind === "failover-unprotected") return ["/high-availability", "failover"];
-  if (kind === "network-missing") return ["/fabric", "network checks"];
-  if (kind === "storage-filling") return ["/storage", "storage"];
-  if (kind === "notification-failed") return ["/settings?show=alarms", "receivers"];
-  if (vm !== undefined) return [`/vms/${vm}`, "VM"];
-  if (host !== undefined)
-    return [`/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`, host];
-  if (id.startsWith("name-unmatched:setting failover.")) return ["/high-availability", "failover"];
-  if (id.startsWith("name-unmatched:pool ")) return ["/cluster", "resource pools"];
-  return kind === "rule-broken" || id.startsWith("name-unmatched:rule ")
-    ? ["/rules", "rules"]
-    : ["/fabric", "network checks"];
-};
 
 /** Returns the alarms to list, and a button that shows the others. */
 export function useFirstAlarms<Item>(all: readonly Item[]): readonly [shown: readonly Item[], more: ReactNode] {
   const [most, setMost] = useState<number>(limits.alarmsShown);
   const more = all.length > most && (
     <Button variant="link" isInline onClick={() => setMost(Infinity)}>
-      Show all {all.length} alarms
+      Show all {all.length}
     </Button>
   );
   return [all.slice(0, most), more];
@@ -64,7 +48,7 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
       <Panel title="Alarms" beside={<ScreenLink to={history}>Alarm history</ScreenLink>}>
         <ul className="tl-troubles">
           {items.map((alarm) => (
-            <AlarmItem key={alarm.id} alarm={alarm} />
+            <ProblemItem key={alarm.id} problem={alarm} />
           ))}
         </ul>
         {more}
@@ -73,37 +57,36 @@ export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
   );
 }
 
-/** @param title replaces the link to the alarm's page, which then follows as its action. */
-export function AlarmItem({ alarm, title }: { readonly alarm: Incident; readonly title?: ReactNode }) {
-  const [address, subject] = pageOf(alarm);
-  const [why = "", ...fix] = alarm.why.split(". Fix: ");
+/** @param title replaces the link to the problem's page, which then follows as its action. */
+export function ProblemItem({ problem, title }: { readonly problem: ClusterProblem; readonly title?: ReactNode }) {
+  const { severity, why, since, hasFix, action } = problem;
   return (
-    <li data-severity={alarm.severity}>
-      <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
-      {title ?? <ScreenLink to={address}>{sentence(alarm.title)}</ScreenLink>}
+    <li data-severity={severity}>
+      <StateLabel status={severities[severity].status}>{severities[severity].text}</StateLabel>
+      {title ?? <ScreenLink to={action.page}>{sentence(problem.title)}</ScreenLink>}
       <span className="tl-subtle">
-        {alarm.hasFix === true ? (
+        {hasFix === true ? (
           "Trunkline can fix this."
         ) : why.length > openChars ? (
           <BriefText text={why} />
         ) : (
           sentence(why)
         )}
-        {alarm.since !== null && (
+        {since !== null && (
           <>
             {" "}
-            (<Age at={alarm.since} />)
+            (<Age at={since} />)
           </>
         )}
       </span>
-      {fix.length > 0 && <Fix text={fix.join(". Fix: ")} />}
+      {action.fix !== undefined && <Fix text={action.fix} />}
       <span className="tl-troubles__actions">
-        {alarm.hasFix === true ? (
-          <FixButton alarm={alarm} />
+        {hasFix === true ? (
+          <FixButton problem={problem} />
         ) : (
-          title !== undefined && <ScreenLink to={address}>Show {subject}</ScreenLink>
+          title !== undefined && <ScreenLink to={action.page}>{action.label}</ScreenLink>
         )}
-        <Acknowledgement alarm={alarm} />
+        {problem.isAlarm && <Acknowledgement alarm={problem} />}
       </span>
     </li>
   );
@@ -125,36 +108,29 @@ function Fix({ text }: { readonly text: string }) {
   ));
 }
 
-function FixButton({ alarm: { id, title } }: { readonly alarm: Alarm }) {
+function FixButton({ problem: { title, action } }: { readonly problem: ClusterProblem }) {
   const navigate = useNavigate();
-  const fix = id.slice(id.indexOf(":") + 1);
   return (
-    <Button
-      size="sm"
-      variant="secondary"
-      aria-label={`Fix: ${title}`}
-      onClick={() => void navigate(`/fabric?${new URLSearchParams({ fix }).toString()}`)}
-    >
-      Fix …
+    <Button size="sm" variant="secondary" aria-label={`Fix: ${title}`} onClick={() => void navigate(action.page)}>
+      {action.label}
     </Button>
   );
 }
 
-function Acknowledgement({ alarm }: { readonly alarm: Incident }) {
-  const { title, acknowledged, parts = [alarm] } = alarm;
+function Acknowledgement({ alarm: { id, title, acknowledged } }: { readonly alarm: ClusterProblem }) {
   const acknowledge = useAct("alarms.acknowledge");
   const notify = useNotices();
   if (acknowledged !== undefined) {
     const { by, comment } = acknowledged;
     return <span className="tl-subtle">{`Acknowledged by ${by}${comment === "" ? "" : `: ${comment}`}`}</span>;
   }
-  const act = async (): Promise<void> => {
-    const onError = (error: TrunklineError): void => notify(refusalNotice(`Could not acknowledge “${title}”`, error));
-    for (const { id } of parts.filter((part) => part.acknowledged === undefined))
-      await acknowledge.mutateAsync({ body: { id } }).catch(onError);
-  };
+  const act = (): void =>
+    acknowledge.mutate(
+      { body: { id } },
+      { onError: (error) => notify(refusalNotice(`Could not acknowledge “${title}”`, error)) },
+    );
   return (
-    <ActButton needs="operator" variant="link" isPending={acknowledge.isPending} onAct={() => void act()}>
+    <ActButton needs="operator" variant="link" isPending={acknowledge.isPending} onAct={act}>
       Acknowledge
     </ActButton>
   );

@@ -31,6 +31,7 @@ const makeRouter = () =>
           return { path, element, errorElement: <BrokenPage /> };
         }),
         { path: "/login", element: <Navigate to="/" replace /> },
+        { path: "/simulator", element: <SimulatorNote /> },
         { path: "/topology", element: <ToMap /> },
         { path: "*", element: <UnknownPage /> },
       ],
@@ -65,6 +66,18 @@ function ToMap() {
   const search = new URLSearchParams(useLocation().search);
   if (!search.has("layer")) search.set("layer", "load");
   return <Navigate to={`/?${search.toString()}`} replace />;
+}
+
+function SimulatorNote() {
+  return (
+    <StateView
+      isPage
+      kind="empty"
+      title="The simulator is a command"
+      what="It compares two policies without affecting the real cluster:"
+      command="trunkline simulate FOLDER --compare threshold=3 --compare threshold=5 --seeds 20"
+    />
+  );
 }
 
 function UnknownPage() {

@@ -27,7 +27,6 @@ await portsCounted();
 /** Addresses that show a form with data instead of an empty form. */
 const filled: Readonly<Record<string, string>> = {
   migrate: "/migrate?vm=web-02&target=edsger",
-  simulator: "/simulator?seeds=3&faults=some",
 };
 /** The manual has no picture of these screens, because the simulated cluster leaves them almost empty. */
 const emptyScreens = new Set(["console", "managers", "switches"]);
@@ -50,10 +49,6 @@ for (const { name, address, open: openDialog } of places) {
     await page.locator(".tl-labels").first().waitFor();
   if (address.startsWith("/migrate?vm="))
     await page.getByRole("button", { name: /^Migrate to /, disabled: false }).waitFor();
-  if (address.startsWith("/simulator")) {
-    await page.getByRole("button", { name: "Compare" }).click();
-    await page.getByRole("region", { name: "Result" }).waitFor({ timeout: 300_000 });
-  }
   if (address.endsWith("/console")) await page.getByText(/^Connected/).waitFor();
   const take = async (view: string): Promise<void> =>
     void (await page.screenshot({ path: join(target, `${name}-${view}.png`) }));

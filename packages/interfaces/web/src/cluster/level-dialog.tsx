@@ -19,12 +19,11 @@ import "./cluster.css";
 interface LevelDialogProps {
   readonly feature: Feature;
   readonly current: string;
-  readonly initial: string;
   readonly close: () => void;
 }
 
-export function LevelDialog({ feature: { path, title, levels }, current, initial, close }: LevelDialogProps) {
-  const [chosen, setChosen] = useState(initial);
+export function LevelDialog({ feature: { path, title, levels }, current, close }: LevelDialogProps) {
+  const [chosen, setChosen] = useState(current);
   const change = useAct("service.set");
   const notify = useNotices();
   const label = levels.find(({ value }) => value === chosen)?.label ?? chosen;

@@ -37,7 +37,7 @@ const pages: Readonly<Record<ClusterVerdict["subject"], string>> = {
 
 export interface VerdictListProps {
   readonly verdicts: readonly ClusterVerdict[];
-  /** Each subject links to its page, and only a problem shows its reason. Network problems have a separate list. */
+  /** Each subject links to its page, and shows only a reason that the list of problems lacks. */
   readonly hasLinks?: boolean;
 }
 
@@ -55,7 +55,7 @@ export function VerdictList({ verdicts, hasLinks = false }: VerdictListProps) {
           </dt>
           <dd
             title={hasLinks ? verdictSummary(verdict) : undefined}
-            data-brief={hasLinks && (subject === "network" || !needsAttention(verdict))}
+            data-brief={hasLinks && (verdict.isListed === true || !needsAttention(verdict))}
           >
             <VerdictText subject={subject} verdict={verdict} />
           </dd>

@@ -1,7 +1,7 @@
 /** Maps an event to the answers that it invalidates, by the prefix of the API operation. */
 import type { ClusterEvent } from "@trunkline/model";
 
-const changedByMoves = ["moves", "vms", "hosts", "balance", "rules", "alarms"] as const;
+const changedByMoves = ["moves", "vms", "hosts", "balance", "rules", "alarms", "fabric"] as const;
 
 export function invalidatedBy(event: ClusterEvent): readonly string[] {
   switch (event.kind) {
@@ -40,7 +40,9 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "vm-restart":
       return ["failover", "hosts", "vms", "alarms"];
     case "alarm":
-      return ["alarms", "tasks", ...(event.alarm.kind.startsWith("network-") ? ["fabric"] : [])];
+      return ["alarms"];
+    case "problems":
+      return ["alarms", "fabric", "failover", "automation"];
     case "guest-reset":
       return ["vms"];
     case "gateway":

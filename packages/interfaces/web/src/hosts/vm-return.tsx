@@ -1,4 +1,4 @@
-/** After maintenance: offers to migrate the VMs back to their host, and shows the progress. */
+/** After maintenance or a failover: offers to migrate the VMs back to their host, and shows the progress. */
 import { Alert } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
 import type { AwayVm, Batch, HostName } from "@trunkline/model";
@@ -31,7 +31,7 @@ export function VmReturn({ status }: { readonly status: AnswerOf<"maintenance.sh
           component="p"
           isInline
           variant="info"
-          title={`${plural(away.length, "VM")} left ${host} for its maintenance`}
+          title={`${plural(away.length, "VM")} from ${host} ${away.length === 1 ? "is" : "are"} on other hosts`}
           actionLinks={<StartReturn host={host} count={away.length} />}
         >
           <span className="tl-among-words">

@@ -19,6 +19,7 @@ class Refresher {
   readonly #invalidated = new Set<string>();
   /** All answers received before this time are stale. */
   #staleBeforeMs = 0;
+  #refreshedMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(queries: Pick<QueryClient, "invalidateQueries">) {
@@ -28,7 +29,8 @@ class Refresher {
   readonly note = (event: ClusterEvent | undefined): void => {
     if (event === undefined) this.#staleBeforeMs = Date.now();
     else for (const prefix of ["tasks", ...invalidatedBy(event)]) this.#invalidated.add(prefix);
-    this.#timer ??= setTimeout(this.#refresh, limits.eventRefreshMs);
+    const restMs = this.#refreshedMs + limits.eventRefreshMs - performance.now();
+    this.#timer ??= setTimeout(this.#refresh, Math.max(limits.eventGatherMs, restMs));
   };
 
   stop(): void {
@@ -39,6 +41,7 @@ class Refresher {
     const invalidated = new Set(this.#invalidated);
     const staleBeforeMs = this.#staleBeforeMs;
     this.#timer = undefined;
+    this.#refreshedMs = performance.now();
     this.#invalidated.clear();
     this.#staleBeforeMs = 0;
     void this.#queries.invalidateQueries({

@@ -27,7 +27,7 @@ flows:
   - { from: web1, to: db1, rate: 100M }
 `;
 const index = indexFabric(parseFabricDocument(text, "two sites"));
-const nothing = { placement: new Map(), streams: [], isNow: true };
+const nothing = { placement: new Map(), streams: [] };
 
 test("a VLAN missing on one end of a link is marked with the port, and each host shows its number of members", () => {
   const { links, devices, lines } = vlanMarks(index, "db");
@@ -93,12 +93,11 @@ describe("link loads", () => {
     expect(withTwo(700e6)).toEqual([0, 1]);
   });
 
-  test("port counters have precedence, and a replay starts from them too", () => {
+  test("port counters have precedence", () => {
     const measured = { fromABps: 700e6, fromBBps: null, measuredAt: "2026-03-01T12:00:00.000Z" };
     const links = index.fabric.links.map((link) => (link.a.device === "h1" ? { ...link, measured } : link));
     const measuredIndex = indexFabric({ ...index.fabric, links });
     expect(ratios(linksOnMap(measuredIndex, nothing))["h1"]).toEqual([0.7, 0.1]);
-    expect(ratios(linksOnMap(measuredIndex, { ...nothing, isNow: false }))["h1"]).toEqual([0.7, 0.1]);
   });
 
   test("without flows the traffic of VMs gives the load of a host's only uplink; other links are unknown", () => {

@@ -51,9 +51,14 @@ export function useTopologyData(
   readonly fabric: Answer<AnswerOf<"fabric.show">>;
   readonly data?: TopologyData;
 } {
-  const fabric = useAnswer("fabric.show", {}, { everyMs: limits.slowRefreshMs });
+  // Events refresh these answers.
+  const slowly = { everyMs: limits.slowRefreshMs };
+  const fabric = useAnswer("fabric.show", {}, slowly);
   const hostList = useAnswer("hosts.list", {}).data;
-  const vmList = useAnswer("vms.list", { query: { limit: limits.vmsOnMap } }).data;
+  const total = useAnswer("vms.list", { query: { limit: 1 } }, slowly).data?.total;
+  const hasMoreVms = total !== undefined && total > limits.vmsOnMap;
+  const enabled = total !== undefined && !hasMoreVms;
+  const vmList = useAnswer("vms.list", { query: { limit: limits.vmsOnMap } }, { ...slowly, enabled }).data;
   const moveList = useAnswer("moves.list", { query: { isOver: false, limit: 100 } }).data;
   const over = { query: { isOver: true, limit: limits.replayMigrations } };
   const pastMoves = useAnswer("moves.list", over, { enabled: time !== undefined }).data;
@@ -84,16 +89,15 @@ export function useTopologyData(
   const { moves } = shown;
   const links = useMemo(() => {
     if (index === undefined) return new Map<string, LinkOnMap>();
-    const found = linksOnMap(index, { placement, streams: streamsOf(moves), isNow: time === undefined });
+    const found = linksOnMap(index, { placement, streams: streamsOf(moves) });
     return new Map(found.map((link) => [link.id, link]));
-  }, [index, placement, moves, time]);
+  }, [index, placement, moves]);
   if (index === undefined || drawing === undefined || fabric.data === undefined) return { fabric };
   const { silent, documentProblem } = fabric.data;
   const problems = [
     ...silent.map(({ device, why }) => `Could not read ${device}: ${why}`),
     ...(documentProblem === null ? [] : [`The fabric document is ignored: ${documentProblem}`]),
   ];
-  const hasMoreVms = vmList !== undefined && vmList.nextCursor !== null;
   const past = time === undefined ? undefined : { at: time, moves: pastMoves?.items ?? [] };
   return {
     fabric,

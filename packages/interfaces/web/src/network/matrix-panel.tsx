@@ -16,9 +16,15 @@ interface MatrixPanelProps {
   readonly matrix: NetworkMatrix;
   /** The hosts in the order of the map. Default: by name. */
   readonly order?: readonly string[];
+  /** Unfolds the reason and the fix of each missing network. */
+  readonly showsFixes?: boolean;
 }
 
-export function MatrixPanel({ matrix: { hosts, networks }, order = hosts.toSorted() }: MatrixPanelProps) {
+export function MatrixPanel({
+  matrix: { hosts, networks },
+  order = hosts.toSorted(),
+  showsFixes = false,
+}: MatrixPanelProps) {
   const test = useAnswer("fabric.test", {}, { enabled: false });
   const queries = useQueryClient();
   const testNow = async (): Promise<void> => {
@@ -33,7 +39,7 @@ export function MatrixPanel({ matrix: { hosts, networks }, order = hosts.toSorte
   const sorted = [...new Set([...order, ...hosts])].flatMap((host) => places.get(host) ?? []);
   const columns = [...grouped(sorted, keyOf).values()].map(([at = 0, ...others]) => ({
     title: `${hosts[at]}${others.length === 0 ? "" : ` and ${plural(others.length, "other")}`}`,
-    cell: ({ cells }: MatrixRow) => <Cell cell={cells[at]} />,
+    cell: ({ cells }: MatrixRow) => <Cell cell={cells[at]} isOpen={showsFixes} />,
   }));
   if (hosts.length === 0) return null;
   return (
@@ -67,7 +73,7 @@ export function MatrixPanel({ matrix: { hosts, networks }, order = hosts.toSorte
 const stateOf = (cell: MatrixCell | undefined) =>
   cell?.state === "missing" && cell.vms.length === 0 ? "not needed" : (cell?.state ?? "unknown");
 
-function Cell({ cell }: { readonly cell: MatrixCell | undefined }) {
+function Cell({ cell, isOpen }: { readonly cell: MatrixCell | undefined; readonly isOpen: boolean }) {
   const state = stateOf(cell);
   if (state === "ok")
     return (
@@ -76,7 +82,7 @@ function Cell({ cell }: { readonly cell: MatrixCell | undefined }) {
       </span>
     );
   return (
-    <details className="tl-cell">
+    <details className="tl-cell" open={isOpen && state === "missing"}>
       <summary>
         {state === "not needed" ? state : <Signed severity={state === "missing" ? "block" : "unknown"}>{state}</Signed>}
       </summary>

@@ -12,3 +12,11 @@ export function Age({ at }: { readonly at: string | null }) {
     </time>
   );
 }
+
+/** The age of the reading that a page shows. */
+export const ReadAt = ({ at }: { readonly at: string | undefined }) =>
+  at !== undefined && (
+    <p className="tl-subtle">
+      Last read: <Age at={at} />
+    </p>
+  );

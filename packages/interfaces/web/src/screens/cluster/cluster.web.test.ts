@@ -30,29 +30,29 @@ beforeAll(async () => {
   await client.call("rules.add", { body: { ...body, vms: [...pair], hosts: [] } }, once());
 });
 
-/** The input of a switch is invisible, so users click its label. */
-const toggle = async (page: Page, name: string): Promise<void> => await page.getByText(name, { exact: true }).click();
+async function choose(page: Page, feature: string, mode: string): Promise<void> {
+  await page.getByRole("button", { name: `Change mode of ${feature}` }).click();
+  await page.getByRole("dialog").getByRole("radio", { name: mode }).first().check();
+}
 
-test("the switch of balancing shows which migrations start, and changes nothing before the user confirms", async () => {
+test("the mode of balancing shows which migrations start, and changes nothing before the user confirms", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page, faults } = open;
   const dialog = page.getByRole("dialog", { name: "Balancing" });
-  const drs = page.getByRole("switch", { name: "balancing" });
-  await toggle(page, "Automatic balancing");
+  await choose(page, "balancing", "Fully automated");
   await dialog.getByText(/^\d+ migrations start within a minute:/).waitFor();
   await dialog.getByText(/^db-0[12] from grace to /).waitFor();
   await dialog.getByText("Automation is paused.").waitFor();
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Cancel" }).click();
-  expect([await settingOf("balance.automation"), await drs.isChecked()]).toEqual(["manual", false]);
-  await toggle(page, "Automatic balancing");
-  await dialog.getByRole("radio", { name: "Fully automated" }).check();
+  expect(await settingOf("balance.automation")).toBe("manual");
+  await choose(page, "balancing", "Fully automated");
   await dialog.getByText("trunkline setting set balance.automation full").waitFor();
   await dialog.getByRole("button", { name: "Apply" }).click();
   await page.getByText("Fully automated.").waitFor();
-  expect([await settingOf("balance.automation"), await drs.isChecked()]).toEqual(["full", true]);
+  expect(await settingOf("balance.automation")).toBe("full");
   await expectAccessible(page);
-  await toggle(page, "Automatic balancing");
+  await choose(page, "balancing", "Manual");
   await dialog.getByRole("button", { name: "Apply" }).click();
   await expect.poll(async () => await settingOf("balance.automation"), timeout).toBe("manual");
   expect(faults).toEqual([]);
@@ -61,24 +61,22 @@ test("the switch of balancing shows which migrations start, and changes nothing 
 test("failover and standby explain their levels before they change", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page } = open;
-  await toggle(page, "Automatic failover");
+  await choose(page, "failover", "Automatic");
   const ha = page.getByRole("dialog", { name: "Failover" });
   await ha.getByText("VMs of a failed host stay off.").waitFor();
   await ha.getByText("Nothing, because no host has failed.").waitFor();
   await ha.getByRole("button", { name: "Cancel" }).click();
-  await toggle(page, "Automatic standby");
+  await choose(page, "standby", "Automatic");
   const dpm = page.getByRole("dialog", { name: "Standby" });
-  await dpm.getByRole("radio", { name: "Automatic" }).check();
   await dpm.getByText("No host changes its power state at the moment.").waitFor();
   await dpm.getByRole("button", { name: "Apply" }).click();
   await expect.poll(async () => await settingOf("power.automation"), timeout).toBe("automatic");
-  // The same function on its own page.
+  // The page of the function leads to the one control.
   await page.goto("/power");
-  await page.getByText("Standby: Automatic").waitFor();
-  await page.getByRole("button", { name: "Change mode" }).click();
-  await dpm.getByRole("radio", { name: "Off" }).check();
+  await page.locator(".tl-level").getByRole("link", { name: "Automatic" }).click();
+  await choose(page, "standby", "Off");
   await dpm.getByRole("button", { name: "Apply" }).click();
-  await page.getByText("Standby: Off", { exact: true }).waitFor();
+  await expect.poll(async () => await settingOf("power.automation"), timeout).toBe("off");
   expect(await settingOf("failover.automation")).toBe("manual");
 });
 
@@ -92,8 +90,7 @@ test("viewers see the levels, but cannot change them", async () => {
   await page.getByLabel("Password").fill(body.password);
   await page.keyboard.press("Enter");
   await page.getByText("Requires the admin role").first().waitFor();
-  expect(await page.getByRole("switch", { name: "failover" }).isDisabled()).toBe(true);
-  expect(await page.getByRole("switch", { name: "failover" }).isChecked()).toBe(false);
+  expect(await page.getByRole("button", { name: "Change mode" }).count()).toBe(0);
   await page.goto("/high-availability");
   await page.getByText("All VMs restart after confirmation").first().waitFor();
   expect(await page.getByLabel("Host failures to tolerate").isDisabled()).toBe(true);
@@ -107,12 +104,16 @@ test("a resource pool gets VMs and a reservation, and loses a VM again", async (
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Name", { exact: true }).fill("shop");
   await dialog.getByLabel("CPU reservation (threads)").fill("4");
-  await dialog.getByLabel("Memory limit (GiB)").fill("64");
   await dialog.getByLabel("VMs", { exact: true }).fill("web-01 web-02");
   await dialog.getByRole("button", { name: "Save" }).click();
   const row = page.getByRole("row", { name: /^shop 2 VMs Normal shares, 4 threads reserved/ });
   await row.getByText("Placement only").waitFor();
   await page.getByRole("checkbox", { name: "Apply CPU shares and limits on the hosts", checked: false }).waitFor();
+  // The dialog has no field for memory, and must keep what a command has set.
+  const cpu = { shares: "normal", reservation: 4, limit: null } as const;
+  const body = { parent: null, isExpandable: true, cpu, memory: { ...cpu, reservation: 0, limit: 65_536 } };
+  await stage.service.client.call("pools.set", { params: { name: "shop" }, body }, once());
+  await row.getByText(/64 GiB/).waitFor();
   await row.getByRole("button", { name: "Edit" }).click();
   await dialog.getByRole("button", { name: "Remove web-02" }).click();
   await expectAccessible(page);

@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { failoverVerdicts } from "@trunkline/model";
 import { dpm, drs, ha } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
-import { LevelSwitch, useLevel } from "../../cluster/level.tsx";
+import { useLevel } from "../../cluster/level.tsx";
 import { useOnlyManaged } from "../../cluster/use-only-managed.ts";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -68,32 +68,29 @@ interface FeaturePanelProps {
 }
 
 function FeaturePanel({ feature, link, children }: FeaturePanelProps) {
-  const known = useLevel(feature);
-  const { level, why, choose, dialog } = known;
+  const { level, why, choose, dialog } = useLevel(feature);
+  const change =
+    why === undefined ? (
+      <Button
+        variant="secondary"
+        size="sm"
+        aria-label={`Change mode of ${feature.title.toLowerCase()}`}
+        onClick={choose}
+      >
+        Change mode
+      </Button>
+    ) : (
+      why
+    );
   return (
-    <Panel title={feature.title} beside={<LevelSwitch feature={feature} known={known} />}>
+    <Panel title={feature.title} beside={level !== undefined && change}>
       {level !== undefined && (
         <p className="tl-features__level">
           <strong>{level.label}.</strong> {level.effect}
         </p>
       )}
       {children}
-      <p className="tl-features__end">
-        {why === undefined ? (
-          <Button
-            variant="link"
-            size="sm"
-            isInline
-            aria-label={`Change mode of ${feature.title.toLowerCase()}`}
-            onClick={() => choose()}
-          >
-            Change mode
-          </Button>
-        ) : (
-          <span className="tl-subtle">{why}</span>
-        )}
-        {link}
-      </p>
+      <p className="tl-features__end">{link}</p>
       {dialog}
     </Panel>
   );

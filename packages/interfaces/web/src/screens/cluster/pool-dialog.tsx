@@ -18,13 +18,11 @@ interface PoolDialogProps {
 }
 
 const usual: ResourceClaim = { shares: "normal", reservation: 0, limit: null };
-const mibPerGib = 1_024;
 
 export function PoolDialog({ pool, others, close }: PoolDialogProps) {
   const [name, setName] = useState(pool?.name ?? "");
   const [parent, setParent] = useState(pool?.parent ?? "");
-  const [cpu, setCpu] = useState(draftOf(pool?.cpu ?? usual, 1));
-  const [memory, setMemory] = useState(draftOf(pool?.memory ?? usual, mibPerGib));
+  const [cpu, setCpu] = useState(draftOf(pool?.cpu ?? usual));
   const before = pool?.vms.map((vm) => vm.name) ?? [];
   const [vms, setVms] = useState<readonly string[]>(before);
   const isEnforced = settingIn(useSettings().data?.items, "pools.enforceCpu")?.value === true;
@@ -33,7 +31,7 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
   const release = useAct("pools.release");
   const [error, setError] = useState<TrunklineError | null>(null);
   const added = vms.filter((vm) => !before.includes(vm));
-  const claims = { cpu: claimOf(cpu, 1), memory: claimOf(memory, mibPerGib) };
+  const claims = { cpu: claimOf(cpu), memory: pool?.memory ?? usual };
   const save = async (): Promise<void> => {
     const params = { name };
     try {
@@ -69,15 +67,11 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
           </FormSelect>
         </FormGroup>
         <span />
-        <ClaimFields what="CPU" unit="threads" draft={cpu} change={setCpu} />
+        <CpuFields draft={cpu} change={setCpu} />
         <p className="tl-subtle tl-pool-form__wide">
           {isEnforced
             ? "The hosts apply CPU shares and limit to the running VMs. The reservation affects placement only."
             : "Affects placement only. To slow VMs down, turn on “Apply CPU shares and limits on the hosts” below the pools."}
-        </p>
-        <ClaimFields what="Memory" unit="GiB" draft={memory} change={setMemory} />
-        <p className="tl-subtle tl-pool-form__wide">
-          Not enforced: no VM gains or loses memory, whatever the limit. Reservations must fit into the cluster.
         </p>
         <FormGroup label="VMs" fieldId="pool-vms" className="tl-pool-form__wide">
           <VmPicker id="pool-vms" chosen={vms} change={setVms} />
@@ -96,44 +90,41 @@ interface ClaimDraft {
   readonly limit: string;
 }
 
-const draftOf = ({ shares, reservation, limit }: ResourceClaim, unit: number): ClaimDraft => ({
+const draftOf = ({ shares, reservation, limit }: ResourceClaim): ClaimDraft => ({
   shares: String(shares),
-  reservation: reservation === 0 ? "" : String(reservation / unit),
-  limit: limit === null ? "" : String(limit / unit),
+  reservation: reservation === 0 ? "" : String(reservation),
+  limit: limit === null ? "" : String(limit),
 });
 
 const levels = ["low", "normal", "high"] as const;
 
-function claimOf({ shares, reservation, limit }: ClaimDraft, unit: number): ResourceClaim {
+function claimOf({ shares, reservation, limit }: ClaimDraft): ResourceClaim {
   return {
     shares: levels.find((level) => level === shares) ?? Number(shares),
-    reservation: Number(reservation) * unit,
-    limit: limit.trim() === "" ? null : Number(limit) * unit,
+    reservation: Number(reservation),
+    limit: limit.trim() === "" ? null : Number(limit),
   };
 }
 
-interface ClaimFieldsProps {
-  readonly what: "CPU" | "Memory";
-  readonly unit: string;
+interface CpuFieldsProps {
   readonly draft: ClaimDraft;
   readonly change: (draft: ClaimDraft) => void;
 }
 
-function ClaimFields({ what, unit, draft, change }: ClaimFieldsProps) {
-  const id = `pool-${what.toLowerCase()}`;
+function CpuFields({ draft, change }: CpuFieldsProps) {
   return (
     <>
-      <FormGroup label={`${what} shares`} fieldId={`${id}-shares`}>
-        <FormSelect id={`${id}-shares`} value={draft.shares} onChange={(_, shares) => change({ ...draft, shares })}>
+      <FormGroup label="CPU shares" fieldId="pool-cpu-shares">
+        <FormSelect id="pool-cpu-shares" value={draft.shares} onChange={(_, shares) => change({ ...draft, shares })}>
           {levels.map((level) => (
             <FormSelectOption key={level} value={level} label={level.charAt(0).toUpperCase() + level.slice(1)} />
           ))}
           {/^\d/.test(draft.shares) && <FormSelectOption value={draft.shares} label={draft.shares} />}
         </FormSelect>
       </FormGroup>
-      <FormGroup label={`${what} reservation (${unit})`} fieldId={`${id}-reservation`}>
+      <FormGroup label="CPU reservation (threads)" fieldId="pool-cpu-reservation">
         <TextInput
-          id={`${id}-reservation`}
+          id="pool-cpu-reservation"
           type="number"
           min={0}
           step="any"
@@ -142,9 +133,9 @@ function ClaimFields({ what, unit, draft, change }: ClaimFieldsProps) {
           onChange={(_, reservation) => change({ ...draft, reservation })}
         />
       </FormGroup>
-      <FormGroup label={`${what} limit (${unit})`} fieldId={`${id}-limit`}>
+      <FormGroup label="CPU limit (threads)" fieldId="pool-cpu-limit">
         <TextInput
-          id={`${id}-limit`}
+          id="pool-cpu-limit"
           type="number"
           min={0}
           step="any"

@@ -45,11 +45,13 @@ export function Findings({ index, verdict }: PartProps) {
       <div className="tl-findings__head">
         <p>{summary}</p>
         {allFixes.length > 0 && (
-          <Button size="sm" onClick={() => choose(allCritical)}>
-            Fix critical issues …
-          </Button>
+          <>
+            <Button size="sm" onClick={() => choose(allCritical)}>
+              Fix critical issues …
+            </Button>
+            <CodeLine text="trunkline network fix" />
+          </>
         )}
-        <CodeLine text="trunkline network fix" />
       </div>
       <ul className="tl-findings">
         {findings.map((finding) => (

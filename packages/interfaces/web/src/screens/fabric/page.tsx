@@ -13,6 +13,7 @@ import {
   withTrafficWarning,
 } from "@trunkline/fabric";
 import type { SprawlPort } from "@trunkline/fabric";
+import { Stack } from "../../controls/columns.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
@@ -20,6 +21,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { Drift } from "./drift.tsx";
 import { Findings } from "./findings.tsx";
 import { VlanMatrix } from "./vlan-matrix.tsx";
+import { ReadAt } from "../../show/age.tsx";
 import { plural } from "../../show/units.ts";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -120,7 +122,7 @@ interface FabricViewProps {
   readonly Part: (typeof parts)[number][2];
 }
 
-function FabricView({ answer: { fabric, silent, documentProblem, matrix }, Part }: FabricViewProps) {
+function FabricView({ answer: { fabric, silent, documentProblem, matrix, readAt }, Part }: FabricViewProps) {
   const index = useMemo(() => indexFabric(fabric), [fabric]);
   const unread = silent.map(({ device }) => device);
   const traffic = useMemo(() => trafficProblems(trafficIndex(index)), [index]);
@@ -145,12 +147,13 @@ function FabricView({ answer: { fabric, silent, documentProblem, matrix }, Part 
           {documentProblem}
         </Alert>
       )}
-      <Part index={index} verdict={verdict} isComplete={unread.length === 0} />
-      {Part === Findings && matrix !== undefined && (
-        <div className="tl-form-row">
-          <MatrixPanel matrix={matrix} />
+      <Stack>
+        {Part === Findings && matrix !== undefined && <MatrixPanel matrix={matrix} showsFixes />}
+        <div>
+          <Part index={index} verdict={verdict} isComplete={unread.length === 0} />
         </div>
-      )}
+        <ReadAt at={readAt} />
+      </Stack>
     </>
   );
 }

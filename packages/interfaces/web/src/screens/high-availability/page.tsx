@@ -10,7 +10,7 @@ import type {
   HostProtection,
 } from "@trunkline/model";
 import { ha } from "../../cluster/features.ts";
-import { LevelButton } from "../../cluster/level.tsx";
+import { LevelLink } from "../../cluster/level.tsx";
 import { SettingForm } from "../../cluster/setting-form.tsx";
 import { settingsOf, useSettings } from "../../cluster/use-setting.ts";
 import { Columns, Stack } from "../../controls/columns.tsx";
@@ -42,7 +42,7 @@ export function Page() {
   return (
     <>
       <ScreenHead title="Failover" beside="restart of VMs after a host failure">
-        <LevelButton feature={ha} />
+        <LevelLink feature={ha} />
       </ScreenHead>
       <AnswerView answer={hosts} name="hosts">
         {({ items }) =>

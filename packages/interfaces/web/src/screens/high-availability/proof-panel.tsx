@@ -30,10 +30,16 @@ export function ProofPanel({ protection, automation }: ProofPanelProps) {
           { title: "Host", cell: ({ host }) => host },
           {
             title: "Proof",
-            cell: ({ by, leaseProblem }) => (
+            cell: ({ by, leaseProblem, fenceProblem }) => (
               <StateLabel
                 status={
-                  leaseProblem !== undefined ? "warning" : by === "person" ? "info" : isActive ? "success" : undefined
+                  (leaseProblem ?? fenceProblem) !== undefined
+                    ? "warning"
+                    : by === "person"
+                      ? "info"
+                      : isActive
+                        ? "success"
+                        : undefined
                 }
               >
                 {proofs[by]}
@@ -43,8 +49,8 @@ export function ProofPanel({ protection, automation }: ProofPanelProps) {
           { title: "Within", isNumber: true, cell: ({ withinS }) => (withinS === null ? "–" : `${withinS} s`) },
           {
             title: "Notes",
-            cell: ({ why, leaseProblem, warnings = [] }) =>
-              [...new Set([why, leaseProblem, ...warnings])].map(
+            cell: ({ why, leaseProblem, fenceProblem, witnessProblem, warnings = [] }) =>
+              [...new Set([why, leaseProblem, fenceProblem, witnessProblem, ...warnings])].map(
                 (text) => typeof text === "string" && <div key={text}>{text}</div>,
               ),
           },

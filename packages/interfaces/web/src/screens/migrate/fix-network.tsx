@@ -8,7 +8,7 @@ import { limits } from "../../limits.ts";
 import { FixDialog } from "../../network/fix-dialog.tsx";
 
 export function FixNetwork({ endpoint, target }: Pick<PlannedMove, "endpoint" | "target">) {
-  const fabric = useAnswer("fabric.show", {}, { everyMs: limits.slowRefreshMs }).data?.fabric;
+  const fabric = useAnswer("fabric.show", { query: { fresh: true } }, { everyMs: limits.slowRefreshMs }).data?.fabric;
   const repair = useMemo(() => fabric && repairOf(fabric, { endpoint, target }), [fabric, endpoint, target]);
   const [isOpen, setOpen] = useState(false);
   if (repair === undefined) return null;

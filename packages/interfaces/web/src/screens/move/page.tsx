@@ -81,7 +81,7 @@ function Shows({ move }: { readonly move: Move }) {
             </Panel>
           )}
           {report?.network !== undefined && predicted?.bytes !== 0 && (
-            <Panel title="Network">
+            <Panel title="Network" beside="as predicted before the migration">
               <Stack>
                 <FactTiles facts={networkFacts(report)} />
                 <NetworkImpact network={report.network} />

@@ -118,7 +118,11 @@ const statusOfHost: Readonly<Record<FailurePhase, Status>> = {
 function Failure({ failure: { host, phase, silentSince, why, proof, isAlive } }: { readonly failure: HostFailure }) {
   return (
     <li>
-      <StateLabel status={statusOfHost[phase]}>{failureTexts[phase]}</StateLabel>
+      {isAlive === true && phase === "unproven" ? (
+        <StateLabel status="warning">Still running</StateLabel>
+      ) : (
+        <StateLabel status={statusOfHost[phase]}>{failureTexts[phase]}</StateLabel>
+      )}
       <ScreenLink to={`/hosts/${encodeURIComponent(host)}`}>{host}</ScreenLink>
       <span className="tl-subtle">
         last contact <Age at={silentSince} />

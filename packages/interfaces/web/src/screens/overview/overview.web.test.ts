@@ -80,6 +80,6 @@ test("a flood of alarms is listed on request", async () => {
   await page.route("**/api/v1/alarms", async (route) => await route.fulfill({ json: { items } }));
   await page.goto("/");
   await expect.poll(async () => await page.getByText("A gap").count()).toBe(5);
-  await page.getByRole("button", { name: "Show all 50 alarms" }).click();
+  await page.getByRole("button", { name: "Show all 50" }).click();
   await page.getByText("A gap").nth(49).waitFor();
 });

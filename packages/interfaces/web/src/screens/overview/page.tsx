@@ -1,6 +1,6 @@
 import { useMemo } from "react";
-import { trafficProblems, trombonePaths, withTrafficWarning } from "@trunkline/fabric";
-import { connectedText, incidentsOf, problemsText } from "@trunkline/model";
+import { trombonePaths } from "@trunkline/fabric";
+import { connectedText, problemsIn, problemsText } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -33,17 +33,11 @@ export function Page() {
   const view = useMapView();
   const isSummary = view.layer === "now" && view.get("view") !== "list";
   const { fabric, data } = useTopologyData({ isSummary }, view.time);
-  const { index, placement, links } = data ?? {};
+  const { index, placement } = data ?? {};
   const trombones = useMemo(() => (index === undefined ? [] : trombonePaths(index, placement)), [index, placement]);
-  const traffic = useMemo(
-    () => (index === undefined ? [] : trafficProblems(index, links?.values(), trombones)),
-    [index, links, trombones],
-  );
-  const all = [...incidentsOf(alarms.data?.items ?? []), ...traffic];
-  const verdicts = (alarms.data?.verdicts ?? []).map((one) =>
-    one.subject === "network" && data !== undefined ? withTrafficWarning(one, traffic) : one,
-  );
-  const problems = alarms.data && data && problemsText(all, verdicts);
+  const all = alarms.data === undefined ? [] : problemsIn(alarms.data);
+  const verdicts = alarms.data?.verdicts ?? [];
+  const problems = alarms.data && problemsText(all, verdicts);
   return (
     <>
       <ScreenHead
@@ -78,7 +72,7 @@ export function Page() {
                 )}
               </Stack>
               <Stack>
-                <ProblemsPanel {...{ alarms, traffic }} />
+                <ProblemsPanel list={alarms} />
                 {isReal && isAdmin && <SetupSteps canHide />}
                 {verdicts.length > 0 && (
                   <Panel title="Health">

@@ -1,5 +1,3 @@
-import { useQueryClient } from "@tanstack/react-query";
-import { useEffect } from "react";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -19,12 +17,6 @@ function Stories() {
   const play = useAct("stories.play");
   const latest = items.find(({ state }) => state !== "ready");
   const caption = latest?.lines.at(-1);
-  const queries = useQueryClient();
-  // The map must show what the caption says.
-  useEffect(() => {
-    if (caption === undefined) return;
-    for (const id of ["fabric.show", "alarms.list", "hosts.list"]) void queries.invalidateQueries({ queryKey: [id] });
-  }, [queries, caption]);
   return (
     <section className="tl-stories" aria-label="Stories">
       <p role="status">

@@ -1,6 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
 import { dpm } from "../../cluster/features.ts";
-import { LevelButton } from "../../cluster/level.tsx";
+import { LevelLink } from "../../cluster/level.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { Panel, Panels } from "../../controls/panel.tsx";
@@ -22,7 +22,7 @@ export function Page() {
   return (
     <>
       <ScreenHead title="Standby">
-        <LevelButton feature={dpm} />
+        <LevelLink feature={dpm} />
       </ScreenHead>
       <AnswerView answer={power} name="power plan">
         {(overview) => <Overview overview={overview} />}

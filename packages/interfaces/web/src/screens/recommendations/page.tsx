@@ -6,7 +6,7 @@ import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
 import { useEffect, useRef } from "react";
 import type { InputOf } from "@trunkline/api";
 import { drs } from "../../cluster/features.ts";
-import { LevelButton } from "../../cluster/level.tsx";
+import { LevelLink } from "../../cluster/level.tsx";
 import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
 import { PlanPicture } from "../../map/plan-picture.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -90,7 +90,7 @@ export function Page() {
           )
         }
       >
-        <LevelButton feature={drs} />
+        <LevelLink feature={drs} />
       </ScreenHead>
       <AnswerView answer={answer} name="recommendations">
         {(plan) => (

@@ -2,10 +2,11 @@ import { ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { Stack } from "../../controls/columns.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { useCaller, useMay } from "../../session/session.ts";
-import { dpm, drs, ha } from "../../cluster/features.ts";
+import { dpm, drs } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
-import { LevelButton } from "../../cluster/level.tsx";
+import { LevelLink } from "../../cluster/level.tsx";
 import { fieldSpecs } from "../../cluster/setting-fields.ts";
+import type { Setting } from "../../cluster/setting-fields.ts";
 import { SettingForm } from "../../cluster/setting-form.tsx";
 import { settingsOf, useSettings } from "../../cluster/use-setting.ts";
 import { Facts } from "../../controls/facts.tsx";
@@ -27,7 +28,8 @@ import { Users } from "./users.tsx";
 import "./settings.css";
 
 const sections = { general: "General", alarms: "Alarms", users: "Users", advanced: "Advanced" } as const;
-const features = [drs, ha, dpm];
+/** The Failover page has its own settings. */
+const features = [drs, dpm];
 /** The settings that most clusters need. */
 const mainSetting = /^balance\.threshold$|\.hours$/;
 
@@ -70,7 +72,7 @@ export function Page() {
           <>
             <GroupSettings title="Migrations" group="migration" />
             {features.map((feature) => (
-              <FeatureSettings key={feature.path} feature={feature} showsAll />
+              <FeatureSettings key={feature.path} feature={feature} isAdvanced />
             ))}
             <GroupSettings title="Storage pools" group="storage" />
             <GroupSettings title="Update window" group="updates" />
@@ -131,8 +133,16 @@ function General() {
   );
 }
 
+const isZone = ({ path }: Setting): boolean => path.endsWith(".timeZone");
+
+/** Equal time zones share one control, and the spare hosts are set on the Failover page. */
+function withOwnControl(items: readonly Setting[]): readonly Setting[] {
+  const areZonesEqual = new Set(items.filter(isZone).map(({ value }) => value)).size <= 1;
+  return items.filter((item) => item.path !== "power.failoverHosts" && !(areZonesEqual && isZone(item)));
+}
+
 function TimeZone() {
-  const zones = useSettings().data?.items.filter(({ path }) => path.endsWith(".timeZone")) ?? [];
+  const zones = useSettings().data?.items.filter(isZone) ?? [];
   const [first = zones[0], ...linked] = zones.filter(({ isChangeable }) => isChangeable);
   if (first === undefined) return null;
   return (
@@ -143,13 +153,21 @@ function TimeZone() {
   );
 }
 
-function FeatureSettings({ feature, showsAll = false }: { readonly feature: Feature; readonly showsAll?: boolean }) {
+function FeatureSettings({
+  feature,
+  isAdvanced = false,
+}: {
+  readonly feature: Feature;
+  readonly isAdvanced?: boolean;
+}) {
   const settings = useSettings();
   return (
-    <Panel title={feature.title} beside={<LevelButton feature={feature} />}>
+    <Panel title={feature.title} beside={<LevelLink feature={feature} />}>
       <AnswerView answer={settings} name="settings">
         {({ items }) => {
-          const shown = settingsOf(items, feature).filter(({ path }) => showsAll || mainSetting.test(path));
+          const shown = settingsOf(withOwnControl(items), feature).filter(
+            ({ path }) => mainSetting.test(path) !== isAdvanced,
+          );
           return shown.length > 0 && <SettingForm settings={shown} />;
         }}
       </AnswerView>
@@ -163,7 +181,9 @@ function GroupSettings({ title, group }: { readonly title: string; readonly grou
     <Panel title={title} isWide>
       <AnswerView answer={settings} name="settings">
         {({ items }) => (
-          <SettingForm settings={items.filter(({ path }) => path.startsWith(`${group}.`) && path in fieldSpecs)} />
+          <SettingForm
+            settings={withOwnControl(items).filter(({ path }) => path.startsWith(`${group}.`) && path in fieldSpecs)}
+          />
         )}
       </AnswerView>
     </Panel>

@@ -87,7 +87,8 @@ test("settings have labels and units, explain wrong values, and change the autom
   await storage.getByLabel("Delete old images").selectOption("Yes");
   await storage.getByRole("button", { name: "Save" }).click();
   await storage.getByRole("button", { name: "Default of Delete old images" }).waitFor();
-  await page.getByRole("region", { name: "Balancing" }).getByRole("button", { name: "Change mode" }).click();
+  await page.getByRole("region", { name: "Balancing" }).getByRole("link", { name: "Manual" }).click();
+  await page.getByRole("button", { name: "Change mode of balancing" }).click();
   await page.getByRole("dialog").getByRole("radio", { name: "Fully automated" }).check();
   await page.getByRole("dialog").getByText("What happens now").waitFor();
   await expectAccessible(page);

@@ -2,6 +2,7 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { disksOf, poolColumns, poolNames } from "../../disks/pool-columns.tsx";
 import { limits } from "../../limits.ts";
+import { ReadAt } from "../../show/age.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -15,7 +16,7 @@ export function Pools() {
   const drained = address.get("drain");
   return (
     <AnswerView answer={pools} name="storage pools">
-      {({ items, silent }) => {
+      {({ items, silent, readAt }) => {
         const pool = items.find(({ id }) => id === drained);
         const nameOf = poolNames(items);
         return (
@@ -50,6 +51,7 @@ export function Pools() {
                 ]}
               />
             )}
+            <ReadAt at={readAt} />
             {items.length > 0 && <Balance nameOf={nameOf} />}
             {pool !== undefined && (
               <DrainDialog {...{ pool, nameOf }} close={() => address.set({ drain: undefined })} />
