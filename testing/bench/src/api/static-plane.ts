@@ -13,7 +13,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     readiness: { test: async () => undefined },
     slowdowns: { of: async () => [] },
     alarms: { channels: () => [], list: async () => [], acknowledge: refuse, test: refuse },
-    verdicts: { list: async () => [] },
+    problems: { list: async () => ({ items: [] }) },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
     traffic: { status: () => ({ isOn: false, hosts: [], gateways: [] }), ofVm: refuse },
     loads: { ofLink: () => [], of: () => [], vms: { of: () => [] } },
@@ -82,6 +82,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     },
     failover: {
       status: () => ({ automation: "off", hosts: [], vms: [] }),
+      withoutOldCopies: (given) => given,
       checkedStatus: async () => ({ automation: "off", hosts: [], vms: [] }),
       audit: async () => noFindings,
       missingVms: async () => [],
@@ -105,6 +106,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     fabric: {
       read: refuse,
       readWithHosts: refuse,
+      current: refuse,
       health: refuse,
       observe: refuse,
       switches: refuse,
