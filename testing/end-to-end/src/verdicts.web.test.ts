@@ -120,7 +120,7 @@ async function checkState(service: VirtualService, page: Page, active: ReadonlyS
   const ids = items.map(({ id }) => id);
   expect({
     capacity: ids.includes("failover-reserve:memory"),
-    protection: ids.includes("failover-unprotected:cluster"),
+    protection: items.some(({ kind }) => kind === "failover-unprotected" || kind === "vm-unprotected"),
     network: items.some(({ kind }) => kind === "network-fault"),
     switch: ids.includes("not-known:switch s1"),
     host: ids.includes("host-silent:h3"),

@@ -16,6 +16,8 @@ export const limits = {
   chartRefreshMs: 15_000,
   /** Refresh interval of data that only users change. Events report these changes; polling covers missed events. */
   slowRefreshMs: 60_000,
+  /** Refresh interval of the VMs on the map, which are its largest answer. Events report where they run. */
+  mapVmsRefreshMs: 300_000,
   /** Refresh interval of previews. It is long because previews query hosts. */
   previewRefreshMs: 30_000,
   /** Refresh interval of restart plans. The page reads one for each host, and each one queries other hosts. */

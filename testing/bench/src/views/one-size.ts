@@ -41,7 +41,7 @@ export async function measure(hosts: number, idleMs: number, signal: AbortSignal
     as: "service",
     observeIntervalMs: config.observe.intervalMs,
     maxMoves: config.admission.maxMoves,
-    alarms: { ...config.alarms, senders: [] },
+    alarms: { ...config.alarms, storageRatio: config.storage.fullRatio, senders: [] },
   });
   const pass = async (ms: number): Promise<void> => await clock.sleep(ms, signal);
   const cost = async (work: () => Promise<unknown>): Promise<Cost> => {
@@ -68,7 +68,7 @@ export async function measure(hosts: number, idleMs: number, signal: AbortSignal
     let unplanned = Number.NaN;
     const hungPlan = await whileHung(target, async () => (unplanned = (await plan()).blocked.length));
     const hungStatus = await whileHung(target, status);
-    [failover.automation, balance.automation] = ["automatic", "automatic"];
+    [failover.automation, balance.automation] = ["automatic", "full"];
     const firstPlans = await cost(async () => await pass(60_000));
     const idle = await cost(async () => await pass(idleMs));
     const isProtected = service.failover.status().verdict?.state === "good";

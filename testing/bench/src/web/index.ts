@@ -16,6 +16,7 @@ import { withServer } from "../server-process.ts";
 import { tableOf } from "../table.ts";
 import { firstScriptBytes } from "./first-scripts.ts";
 import { followEvents } from "./heap.ts";
+import { idleBytes } from "./idle.ts";
 import { filterAnswers, firstLists } from "./list.ts";
 import { loadOf } from "./load.ts";
 import { panMap } from "./pan.ts";
@@ -48,6 +49,8 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
     const searchMs = await searches(browser, service);
     log(`dragging the map for ${load.panMs / 1_000} s`);
     const frames = await panMap(browser, service, load);
+    log("an idle Overview for a minute");
+    const idleKb = (await idleBytes(browser, service)) / 1_000;
     log(`${load.eventsPerS} events per second for ${load.eventsS} s`);
     const heap = await followEvents(browser, service, load);
     const growthMiB = (heap.lastBytes - heap.firstBytes) / bytesPerMiB;
@@ -65,6 +68,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
         searchMs,
         frames,
         heap,
+        idleKb,
         firstScriptKb,
       },
       bars: [
@@ -77,6 +81,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
         atMost("the search over everything answers a key, p95", quantile(searchMs, 0.95), "ms", 200),
         atLeast("frames while the map is pulled about", frames.perSecond, "a second", 30),
         atMost("growth of the page's memory under events", growthMiB, "MiB", 5),
+        atMost("loads of an idle Overview in a minute", idleKb, "kB", 150),
         atMost("initial JavaScript, gzip", firstScriptKb, "kB", 350),
       ],
       table: tableOf([
@@ -90,6 +95,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
         ["what is found after a key, ms", quantile(searchMs, 0.5).toFixed(0), quantile(searchMs, 0.95).toFixed(0)],
         ["frames a second of the map; longest gap, ms", frames.perSecond.toFixed(0), frames.longestMs.toFixed(0)],
         ["memory of the page, MiB: first, last", mebibytes(heap.firstBytes), mebibytes(heap.lastBytes)],
+        ["idle Overview, kB a minute", idleKb.toFixed(0)],
         ["initial JavaScript, gzip, kB", firstScriptKb.toFixed(0)],
       ]),
     };

@@ -58,7 +58,11 @@ export function useTopologyData(
   const total = useAnswer("vms.list", { query: { limit: 1 } }, slowly).data?.total;
   const hasMoreVms = total !== undefined && total > limits.vmsOnMap;
   const enabled = total !== undefined && !hasMoreVms;
-  const vmList = useAnswer("vms.list", { query: { limit: limits.vmsOnMap } }, { ...slowly, enabled }).data;
+  const vmList = useAnswer(
+    "vms.list",
+    { query: { limit: limits.vmsOnMap } },
+    { everyMs: limits.mapVmsRefreshMs, enabled },
+  ).data;
   const moveList = useAnswer("moves.list", { query: { isOver: false, limit: 100 } }).data;
   const over = { query: { isOver: true, limit: limits.replayMigrations } };
   const pastMoves = useAnswer("moves.list", over, { enabled: time !== undefined }).data;

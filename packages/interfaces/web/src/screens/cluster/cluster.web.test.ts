@@ -171,7 +171,7 @@ test("a violated rule leads to the migration that fixes it, which has priority 1
   expect(await row.getByRole("cell").first().textContent()).toBe("1");
   expect(await row.getByRole("cell").nth(2).textContent()).toMatch(/^[\d.]+ s$/);
   expect(await page.getByText("Rule databases", { exact: true }).count()).toBe(0);
-  await page.getByText("Balancing: Manual").waitFor();
+  await page.getByText("Mode: Manual").waitFor();
   await page.getByText(/^1: 1 migration$/).waitFor();
   expect(faults).toEqual([]);
 });

@@ -82,8 +82,8 @@ test("pages, commands and API give the same figures for a migration and for its 
   expect(status).toContain(why);
   const warning = "a trombone between app-01 and db-01";
   await page.locator('[data-subject="network"]').getByText("Warning", { exact: true }).waitFor();
-  for (const output of [status, await service.command("network", "check")])
-    expect(output).toContain(`Network: Warning: ${warning}`);
+  expect(status.split(warning)).toEqual([expect.any(String), expect.stringContaining("Network: Warning, see above")]);
+  expect(await service.command("network", "check")).toContain(`Network: Warning: ${warning}`);
   const verdicts = async () =>
     (await service.client.call("alarms.list", {}, { signal: AbortSignal.timeout(60_000) })).verdicts;
   await expect.poll(verdicts).toContainEqual(expect.objectContaining({ subject: "network", state: "good", warning }));
