@@ -93,3 +93,26 @@ it("a command of the checklist completes its step", async () => {
   await output(command ?? "");
   expect(await output("automation checklist")).toMatch(/^Automatic balancing: OK/m);
 });
+
+it("each example in the list of settings is accepted as written", async () => {
+  const { settings } = JSON.parse(await output("setting list --json")) as {
+    readonly settings: readonly { readonly path: string; readonly meaning: string }[];
+  };
+  const examples = settings.flatMap(({ path, meaning }) =>
+    [...(/such as (.*?`)(?:[.;]|, (?!`)|$)/.exec(meaning)?.[1] ?? "").matchAll(/`(.+?)`/g)].map(([, value = ""]) => [
+      path,
+      value,
+    ]),
+  );
+  expect(examples).toContainEqual(["network.capacities", "sw1/eth48=1G"]);
+  for (const example of examples) {
+    const { exitCode, stderr } = await new RunningCommand([
+      "setting",
+      "set",
+      ...example,
+      "--state",
+      join(folder, "simulated"),
+    ]).ended;
+    expect(exitCode, `${example.join(" ")}: ${stderr}`).toBe(0);
+  }
+});

@@ -9,7 +9,7 @@ import { realWorld } from "@trunkline/adapters";
 import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
-import type { CheckResult } from "@trunkline/model";
+import type { CheckResult, Drill } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { until } from "./testing/faults.fixture.ts";
 import { labCommands } from "./testing/lab-commands.fixture.ts";
@@ -105,6 +105,11 @@ describe.runIf(process.getuid?.() === 0).each(kinds)("hosts like $like", { timeo
     const [id = ""] = /(?<="id": ?")[^"]+/.exec(await sh("adm", "trunkline migration list --json")) ?? [];
     expect(JSON.stringify(await trunkline("migration", "show", id))).toContain("the memory was encrypted with TLS");
     await trunkline("host", "maintenance", "exit", "kvm2");
+  });
+
+  test("the drill passes", async () => {
+    const { stdout } = await tryOn("adm", "trunkline", "drill", "--memory", "64", "--json");
+    expect(JSON.parse(stdout) as Drill).toMatchObject({ state: "passed", hosts: [{ findings: [] }, { findings: [] }] });
   });
 
   test("a disk moves into another folder", async () => {

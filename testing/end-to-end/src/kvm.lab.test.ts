@@ -4,7 +4,7 @@
  */
 import { addressOf } from "@trunkline/lab";
 import type { CompleteVm, GuestStatus } from "@trunkline/lab";
-import type { CheckResult, CpuBaseline, MoveReport } from "@trunkline/model";
+import type { CheckResult, CpuBaseline, Drill, MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
 import type { Administrator } from "./testing/complete-hosts.fixture.ts";
@@ -149,6 +149,24 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
       // libvirt may accept host-passthrough, and the guest then lacks the feature.
       const popcnt = "virsh qemu-monitor-command cpu --hmp 'qom-get /machine/unattached/device[0] popcnt'";
       expect(await hosts.lab.on(hasMigrated ? to : from, popcnt)).toBe(String(!hasMigrated));
+    });
+
+    test("the drill names the older host, and passes once the guest has the common model", async () => {
+      const drill = async (cpu: string): Promise<Drill> => {
+        await startOn("kvm2", cpu);
+        await hosts.lab.on("kvm2", "virsh resume cpu");
+        const { json } = await admin.tries("drill", "--memory", "64", "--json");
+        await hosts.lab.on("kvm2", "virsh destroy cpu");
+        return json as Drill;
+      };
+      const { guest, hosts: rows } = await drill("<cpu mode='host-model'/>");
+      expect(guest?.accelerator).toBe("kvm");
+      expect(rows.map(({ findings }) => findings)).toMatchObject([
+        [{ rule: "cpu-compatible", fix: expect.stringContaining("host baseline") }],
+        [],
+      ]);
+      const { common } = (await admin.runs("host", "baseline", "--json")).json as CpuBaseline;
+      expect(await drill(common?.xml ?? "")).toMatchObject({ state: "passed" });
     });
 
     test("a guest with the common model migrates from the newer host", async () => {

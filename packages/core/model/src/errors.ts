@@ -490,6 +490,18 @@ export const errorTable = {
     meaning: "The host may still be running, so its VMs could run twice.",
     hint: "To migrate all VMs away from a running host: trunkline host maintenance enter HOST",
   },
+  "drill.refused": {
+    meaning: "The drill has not begun, because another one runs, or fewer than two real libvirt hosts can take part.",
+    hint: "See the hosts and their states with: trunkline host list",
+  },
+  "drill.unknown": {
+    meaning: "No drill has run since the controller started.",
+    hint: "Start one with: trunkline drill",
+  },
+  "drill.damaged": {
+    meaning: "The memory of the drill's VM has changed in a migration.",
+    hint: "Migrate no VMs between these hosts. Test their memory, and install the updates of QEMU and the kernel.",
+  },
   "lease.refused": {
     meaning: "The host's lease on shared storage could not be configured, verified or removed.",
     hint: "See what would change, and what prevents it, with: trunkline failover prepare HOST --dry-run",

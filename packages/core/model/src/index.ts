@@ -79,5 +79,6 @@ export * from "./text/recommendation-text.ts";
 export * from "./text/status-text.ts";
 export * from "./setup-steps.ts";
 export * from "./problems.ts";
+export * from "./drill-vm.ts";
 export * from "./text/actor-text.ts";
 export * from "./hosts/migration-settings.ts";

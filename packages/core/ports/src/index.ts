@@ -1,6 +1,7 @@
 export * from "./alarm-sender.ts";
 export * from "./clock.ts";
 export * from "./disk-jobs.ts";
+export type * from "./drill-guests.ts";
 export * from "./evpn-switch.ts";
 export * from "./frame-handover.ts";
 export * from "./host/firmware-files.ts";

@@ -1,4 +1,4 @@
-import type { ClusterEvent, TaskRecord, VmId } from "@trunkline/model";
+import type { ClusterEvent, TaskKindName, TaskRecord, VmId } from "@trunkline/model";
 
 /** Tasks and events that are stored in one transaction with the record that they describe. */
 export interface TaskChange {
@@ -28,6 +28,8 @@ export interface TaskRecords {
   find(ids: readonly string[]): Promise<readonly TaskRecord[]>;
   /** Running tasks before queued ones, each oldest first. Without a limit, returns all. */
   open(limit?: number): Promise<readonly TaskRecord[]>;
+  /** Returns the task of this kind that was requested last. */
+  newest(kind: TaskKindName): Promise<TaskRecord | undefined>;
   /** Oldest first. Without a limit, returns all. */
   children(parent: string, limit?: number): Promise<readonly TaskRecord[]>;
   /**

@@ -4,6 +4,7 @@ import type { PartTimes } from "@trunkline/migration";
 import type { HostName, Inventory, InventoryHost, MoveId, Renames, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
 import type { DeviceSetup } from "./device-setup.ts";
+import type { DrillGuests } from "./drill-guests.ts";
 import type { EvpnSwitch } from "./evpn-switch.ts";
 import type { FrameHandover } from "./frame-handover.ts";
 import type { HostSoftware } from "./host-software.ts";
@@ -79,6 +80,8 @@ export interface World extends HostPorts, ManagedView {
   readonly managers?: Managers | undefined;
   /** Missing if no login can be stored, as in a simulated cluster. */
   readonly setup?: DeviceSetup | undefined;
+  /** Missing if no guest can run, as in a simulated cluster. */
+  readonly drillGuests?: DrillGuests;
   readonly ownMachine?: MachineNetwork;
   readonly localMachine?: LocalMachine;
   /**

@@ -64,6 +64,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "pools.assign": "Add VMs to resource pool",
   "pools.release": "Remove VM from resource pool",
   "storage.apply-balance": "Balance storage pools",
+  "drills.create": "Run drill",
   "storage.drain": "Move disks out of storage pool",
   "storage.remove-leftover": "Delete unused disk file",
   "accounts.login": "Log in",

@@ -21,6 +21,7 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
   failover: "hosts",
   power: "hosts",
   updates: "hosts",
+  drills: "hosts",
   vms: "vms",
   moves: "moves",
   "disk-moves": "moves",
@@ -56,6 +57,7 @@ export const scopesToCancel: Readonly<Record<TaskKindName, Scope>> = {
   update: "hosts",
   failover: "hosts",
   lease: "hosts",
+  drill: "hosts",
   "storage-drain": "vms",
   "storage-balance": "vms",
 };

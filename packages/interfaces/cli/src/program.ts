@@ -45,6 +45,7 @@ First steps:
   trunkline demo                         try Trunkline without hosts
   trunkline host add root@kvm1           or add your own hosts
   trunkline status                       see problems and the next step
+  trunkline drill                        prove the hosts with a throw-away VM
   trunkline migrate VM --dry-run         check a migration; changes nothing
   trunkline host maintenance enter HOST  migrate all VMs away from a host
   trunkline help --all                   list all commands and the manual`;

@@ -151,6 +151,7 @@ const cases: { readonly [Id in ActionId]: Case<Id> } = {
   "disk-moves.bound": { input: async () => ({ ...(await newestDiskMove()), body: { maxRateBps: 1e9 } }) },
   "disk-moves.cancel": { input: newestDiskMove },
   "storage.apply-balance": { input: {} },
+  "drills.create": { refusal: "drill.refused", input: { body: {} } },
   "storage.drain": { input: { body: { host: h3, pool: "san" } } },
   "storage.remove-leftover": {
     input: async () => {

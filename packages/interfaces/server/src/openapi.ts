@@ -33,6 +33,7 @@ const groups: Readonly<Record<GroupOf<OperationId>, string>> = {
   "power-controls": "Management controllers and other methods that turn hosts on and off.",
   moves: "Live migrations: the queue, the journal, single migrations.",
   "disk-moves": "Moves of disks to other storage of the same host, while their VMs run.",
+  drills: "Tests of the hosts with a throw-away VM.",
   batches: "Several VMs migrated as one request.",
   updates: "Rolling updates of the hosts' software.",
   bulk: "Migration or power change of many VMs, a few at a time.",

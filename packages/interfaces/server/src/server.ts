@@ -41,6 +41,7 @@ import { scenarioHandlers } from "./handlers/scenarios.ts";
 import { searchHandlers } from "./handlers/search.ts";
 import { serviceHandlers } from "./handlers/service.ts";
 import { setupHandlers } from "./handlers/setup.ts";
+import { drillHandlers } from "./handlers/drills.ts";
 import { storageHandlers } from "./handlers/storage.ts";
 import { taskHandlers } from "./handlers/tasks.ts";
 import { updateHandlers } from "./handlers/updates.ts";
@@ -142,6 +143,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     ...ruleHandlers(context),
     ...poolHandlers(context),
     ...storageHandlers(context),
+    ...drillHandlers(context),
     ...scenarioHandlers(context),
     ...storyHandlers(context),
     ...accountHandlers(context),

@@ -3,6 +3,7 @@ import { TrunklineError, messageOf, remembered, renamedNic } from "@trunkline/mo
 import type { HostName, Inventory, InventoryHost, VmDescription } from "@trunkline/model";
 import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
+import { drillGuests } from "./drill/drill-guests.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
 import { copyImage, requireVersion, timeImageCopy } from "./libvirt/storage/copy-image.ts";
@@ -140,6 +141,11 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     if (from === undefined || to === undefined) return `${from === undefined ? source : target} has no shell`;
     return new TapHandover(from, to, vm.name);
   };
+  const hypervisorOf = (name: HostName): LibvirtHypervisor => {
+    const hypervisor = hypervisors.get(name);
+    if (hypervisor === undefined) throw unknownHost(name, inventory);
+    return hypervisor;
+  };
   const accessOf = (name: HostName): HostAccess => ({ shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) });
   const hostEnd = (name: HostName): QueuedHost => ({ host: find(name), links: inventory.links, shell: shellOf(name) });
   return {
@@ -186,11 +192,13 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       if (host.virtualSwitch !== undefined) hostSwitches.set(host.name, new OpenVSwitch(host.name, host.virtualSwitch));
     },
     detach,
-    hypervisor: (name) => {
-      const hypervisor = hypervisors.get(name);
-      if (hypervisor === undefined) throw unknownHost(name, inventory);
-      return hypervisor;
-    },
+    hypervisor: hypervisorOf,
+    drillGuests: drillGuests({
+      programHost,
+      hypervisor: hypervisorOf,
+      connected: async (host, signal, work) =>
+        await onHost(host, signal, async ({ connection }) => await work(connection)),
+    }),
     openTransfer: async (source, target, options, signal) =>
       await openTransfer(find(source), find(target), options, signal, ssh, {
         relay: () => startRelay(source, target, options),

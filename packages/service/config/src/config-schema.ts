@@ -5,7 +5,7 @@
  * The limits prevent outages caused by typing errors. The defaults suit clusters of a few dozen hosts.
  */
 import { z } from "zod";
-import { failoverAutomations } from "@trunkline/model";
+import { failoverAutomations, skippableSteps } from "@trunkline/model";
 import { parseHours } from "@trunkline/scheduler";
 import { sharedLimits } from "@trunkline/ports";
 import { alarmConfig } from "./alarm-config.ts";
@@ -369,6 +369,16 @@ export const configSchema = z
       .prefault({})
       .describe("Hosts that fail; trunkline help failover explains the rules."),
     alarms: alarmConfig,
+    setup: z
+      .strictObject({
+        skipped: z
+          .array(z.enum(skippableSteps))
+          .max(100)
+          .default([])
+          .describe("Steps that the setup guide passes over."),
+      })
+      .prefault({})
+      .describe("The guide of trunkline status and the Overview."),
     http: z
       .strictObject({
         bodyBytes: whole(1_024, 16_777_216, 262_144, "Largest request body; bulk requests may have at least 5 MiB."),

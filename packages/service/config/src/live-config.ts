@@ -31,6 +31,7 @@ const groups = [
   "alarms",
   "updates",
   "migration",
+  "setup",
 ] as const;
 type Group = (typeof groups)[number];
 
@@ -78,6 +79,7 @@ export const changeable: ReadonlySet<string> = new Set([
   "failover.keepAutostart",
   "failover.monitoredVms",
   "failover.emptyCutOffHosts",
+  "setup.skipped",
 ]);
 
 /** Mail settings of alarms. They are stored as separate settings, but apply only together. */

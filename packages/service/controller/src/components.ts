@@ -40,6 +40,7 @@ import type { VmDefinitions } from "./vms/vm-definitions.ts";
 import type { VmInspector } from "./vms/vm-inspector.ts";
 import type { Problems } from "./alarms/problems.ts";
 import type { FabricAccess } from "./network/fabric-view.ts";
+import type { Drills } from "./drill/drills.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -76,6 +77,7 @@ export interface Parts {
   readonly loads: LoadRecord;
   readonly alarms: AlarmWatch;
   readonly problems: Problems;
+  readonly drills: Drills;
   readonly fabric: FabricAccess;
 }
 
@@ -186,6 +188,7 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
         cluster.open();
       },
     },
+    { name: "drill", stop: async () => await parts.drills.stop() },
     {
       name: "observation of the network",
       startsIn: "service",

@@ -6,6 +6,7 @@
  * interrupted migrations and runs one request.
  */
 import { setMaxListeners } from "node:events";
+import { isDrillVm } from "@trunkline/model";
 import type { ClusterEvent, HostName, Snapshot } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
@@ -99,6 +100,8 @@ import { VmDefinitions } from "./vms/vm-definitions.ts";
 import { VmInspector } from "./vms/vm-inspector.ts";
 import { VmPower } from "./vms/vm-power.ts";
 import { livePolicy } from "./moves/judged-move.ts";
+import { Drills } from "./drill/drills.ts";
+import { withoutDrill } from "./drill/without-drill.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -130,6 +133,7 @@ export class Service implements ControlPlane {
   readonly alarms: AlarmWatch;
   readonly slowdowns: Slowdowns;
   readonly problems: Problems;
+  readonly drills: Drills;
   readonly loads = new LoadRecord();
   readonly #parts: Parts;
   readonly #role: ProcessRole;
@@ -179,7 +183,7 @@ export class Service implements ControlPlane {
         const explained = news.map((event) => withFailover(event, intents, () => collector.current()));
         void eventWriter.add(explained.map((event) => withOrder(event, isOff, this.updates.newest)));
       },
-      onHostEvent: (host, event) => hostEvents.emit({ host, event }),
+      onHostEvent: (host, event) => void (("vm" in event && isDrillVm(event.vm)) || hostEvents.emit({ host, event })),
       intents,
       links: () => network.links,
     });
@@ -206,6 +210,7 @@ export class Service implements ControlPlane {
     const allHosts = (): Snapshot => cluster.snapshot();
     // Most components need libvirt or a shell, so they do not see the clusters of managers.
     const ownHosts = (): Snapshot => cluster.own();
+    const protectedVms = (): Snapshot => withoutDrill(cluster.own());
     const context = (): MoveContext => ({
       world: untilSilent(world),
       store,
@@ -230,7 +235,7 @@ export class Service implements ControlPlane {
       moveEvents,
       taskLog,
       outlivesProcess,
-      snapshot: ownHosts,
+      snapshot: protectedVms,
       refreshHosts,
       startVerdicts: verdictsFor,
       storeProblem,
@@ -243,7 +248,14 @@ export class Service implements ControlPlane {
       isOffByOrder: isOff,
       hasUnreadChange: (vm) => definitions.hasUnreadChange(vm),
     });
-    const definitions: VmDefinitions = new VmDefinitions({ world, store, log, snapshot: ownHosts, second, failover });
+    const definitions: VmDefinitions = new VmDefinitions({
+      world,
+      store,
+      log,
+      snapshot: protectedVms,
+      second,
+      failover,
+    });
     const diskQueue = new DiskMoveQueue({
       world,
       store,
@@ -284,7 +296,7 @@ export class Service implements ControlPlane {
       setNames: async (...words) => await hosts.setNames(...words),
       settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {
-        if (request.manager === undefined) void failover.moved(report, request);
+        if (request.manager === undefined && !isDrillVm(request.vm)) void failover.moved(report, request);
         cutOffVms.note(report, request);
         if (report.reached === false) this.readiness.testAgain(request.target);
         effects.note(report);
@@ -331,7 +343,8 @@ export class Service implements ControlPlane {
       wakeFor,
       moves: queue,
     });
-    const isUpdating = (): boolean => this.updates.isOpen();
+    // Balancing and standby wait for a drill as they do for updates.
+    const isUpdating = (): boolean => this.updates.isOpen() || this.drills.isRunning;
     const balance = new BalanceLoop({
       world,
       store,
@@ -578,8 +591,21 @@ export class Service implements ControlPlane {
       alarms: managedAlarms,
       release,
     });
-    const { bulk, moves, diskMoves, storage, loads } = this;
+    const { bulk, moves, diskMoves, storage, loads, fabric, readiness } = this;
+    this.drills = new Drills({
+      world,
+      log,
+      cluster,
+      fabric,
+      readiness,
+      moves,
+      context,
+      refreshHosts,
+      taskLog,
+      tasks: store.tasks,
+    });
     const withTasks = {
+      drills: this.drills,
       intents,
       queue,
       diskQueue,

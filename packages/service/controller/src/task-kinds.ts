@@ -26,7 +26,16 @@ import type { TaskKind, TaskKinds, UnfinishedTask } from "./tasks/tasks.ts";
 
 export interface KindParts extends Pick<
   Parts,
-  "intents" | "queue" | "diskQueue" | "batches" | "bulk" | "maintenance" | "power" | "updates" | "parentTasks"
+  | "intents"
+  | "queue"
+  | "diskQueue"
+  | "batches"
+  | "bulk"
+  | "maintenance"
+  | "power"
+  | "updates"
+  | "parentTasks"
+  | "drills"
 > {
   readonly store: Store;
   readonly moves: MovePlane;
@@ -132,6 +141,10 @@ export function taskKinds(parts: KindParts): TaskKinds {
       cancel: "VMs of a failed host are restarted one by one. Cancel a restart with: trunkline failover cancel VM",
     },
     lease: { cancel: "the host would keep a half-configured watchdog" },
+    drill: {
+      live: (task) => (parts.drills.isRunning ? { ...task, result: parts.drills.latest().step } : task),
+      cancel: async (_, actor) => parts.drills.cancel(actor),
+    },
     "storage-drain": storage,
     "storage-balance": storage,
   };

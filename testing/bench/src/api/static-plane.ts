@@ -5,14 +5,16 @@ import type { Snapshot } from "@trunkline/model";
 
 export function staticPlane(hosts: number, vms: number): ControlPlane {
   const snapshot = snapshotOf(hosts, vms);
-  const refuse = async (): Promise<never> => {
+  const refuseNow = (): never => {
     throw new TrunklineError("service.unavailable", "this benchmark cluster is read-only");
   };
+  const refuse = async (): Promise<never> => refuseNow();
   return {
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
     readiness: { test: async () => undefined },
     slowdowns: { of: async () => [] },
     alarms: { channels: () => [], list: async () => [], acknowledge: refuse, test: refuse },
+    drills: { isPossible: false, plan: refuse, start: refuse, latest: refuseNow, lastTask: refuse },
     problems: { list: async () => ({ items: [] }) },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
     traffic: { status: () => ({ isOn: false, hosts: [], gateways: [] }), ofVm: refuse },
@@ -62,6 +64,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       system: refuse,
       updates: refuse,
       add: refuse,
+      proposedMigrationAddress: refuseNow,
       setMigrationAddress: refuse,
       names: (host) => ({ host, isDeclared: false }),
       setMigrationSettings: refuse,

@@ -4,6 +4,7 @@
  */
 export * from "./alarm.ts";
 export * from "./balance.ts";
+export * from "./drill.ts";
 export * from "./problem.ts";
 export * from "./batch.ts";
 export * from "./bulk-task.ts";

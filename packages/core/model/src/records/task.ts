@@ -15,6 +15,7 @@ export const taskKindSchema = z.enum([
   "lease",
   "storage-drain",
   "storage-balance",
+  "drill",
 ]);
 export type TaskKindName = z.output<typeof taskKindSchema>;
 

@@ -32,12 +32,19 @@ export interface Slowdown extends RecordOf<typeof slowdownSchema> {}
 
 export const automationStepSchema = record("AutomationStep", {
   title: z.string(),
+  id: z
+    .string()
+    .optional()
+    .describe("Name under which the setting `setup.skipped` skips the step. Absent: it is needed."),
+  isSkipped: z.boolean().optional(),
+  isOptional: z.boolean().optional().describe("The step follows those that lead to automatic failover."),
   ...fields,
   command: z.string().describe("Command that does the step, or shows what is missing."),
   page: z.string().describe("Path of the web page for the step."),
+  hasNoForm: z.boolean().optional().describe("Only the command does the step."),
   action: z.string().optional().describe("Label of the link to the page."),
   alternative: z
-    .object({ action: z.string(), page: z.string(), command: z.string() })
+    .object({ action: z.string(), page: z.string(), command: z.string(), hasNoForm: z.boolean().optional() })
     .optional()
     .describe("Another way to do the step."),
 });

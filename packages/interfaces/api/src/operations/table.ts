@@ -5,6 +5,7 @@ import { batchOperations } from "./batches.ts";
 import { bulkOperations } from "./bulk.ts";
 import { clusterOperations } from "./cluster.ts";
 import { diskMoveOperations } from "./disk-moves.ts";
+import { drillOperations } from "./drills.ts";
 import { fabricOperations } from "./fabric.ts";
 import { failoverOperations } from "./failover.ts";
 import { managerOperations } from "./managers.ts";
@@ -23,7 +24,8 @@ import { updateOperations } from "./updates.ts";
 import { vmOperations } from "./vms.ts";
 import { storyOperations } from "./stories.ts";
 
-export const operations = {
+// Two halves, because the compiler refuses to write the type of the whole table.
+const firstHalf = {
   ...serviceOperations,
   ...taskOperations,
   ...searchOperations,
@@ -36,6 +38,9 @@ export const operations = {
   ...switchOperations,
   ...setupOperations,
   ...managerOperations,
+} as const;
+
+const secondHalf = {
   ...moveOperations,
   ...diskMoveOperations,
   ...batchOperations,
@@ -45,12 +50,15 @@ export const operations = {
   ...ruleOperations,
   ...poolOperations,
   ...storageOperations,
+  ...drillOperations,
   ...scenarioOperations,
   ...storyOperations,
   ...accountOperations,
 } as const;
 
-export type Operations = typeof operations;
+export const operations: Operations = { ...firstHalf, ...secondHalf };
+
+export type Operations = typeof firstHalf & typeof secondHalf;
 export type OperationId = keyof Operations;
 
 export const operationIds = Object.keys(operations) as readonly OperationId[];

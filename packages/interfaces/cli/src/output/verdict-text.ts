@@ -23,10 +23,15 @@ export const healthLine = (verdict: ClusterVerdict): string =>
 export function stepLines(step: AutomationStep): readonly string[] {
   const { state, command, alternative } = step;
   const commands = [`  ${command}`, ...(alternative === undefined ? [] : [`  or: ${alternative.command}`])];
+  if (step.isSkipped === true && state !== "good") return [`${step.title}: Skipped`];
   return [titledVerdict(step), ...(state === "good" ? [] : commands)];
 }
 
 export const nextStepLines = (step: AutomationStep | undefined): readonly string[] =>
   step === undefined
     ? ["The setup is complete."]
-    : ["Next step (all steps: trunkline automation checklist)", ...stepLines(step)];
+    : [
+        `${step.isOptional === true ? "Optional" : "Next"} step (all steps: trunkline automation checklist)`,
+        ...stepLines(step),
+        ...(step.id === undefined ? [] : [`  skip it: trunkline automation skip ${step.id}`]),
+      ];

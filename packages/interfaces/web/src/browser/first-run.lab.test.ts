@@ -3,15 +3,15 @@
  * only. Controller and browser run on the administrator's machine, which has no ssh key and knows no host.
  * With TRUNKLINE_PICTURES=FOLDER, the test saves a picture of each step.
  */
-import { execFile, spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { chromium } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { setup as buildPages } from "./build-pages.ts";
 import { expectAccessible, findBrowser, hasBrowser, openPage, settled } from "./browser.fixture.ts";
+import { administratorsNetwork } from "./lab-network.fixture.ts";
 import { inAllViews } from "./views.fixture.ts";
 
 const lab = `first-${process.pid}`;
@@ -20,31 +20,11 @@ const trunkline = async (...words: string[]): Promise<string> =>
   (await promisify(execFile)(join(root, "trunkline"), ["--lab", lab, ...words])).stdout;
 const on = async (machine: string, script: string): Promise<string> =>
   (await trunkline("lab", "run", machine, "--", "sh", "-ec", script)).trim();
-const inNetworkOf = (machine: string): string => `ip netns exec tl-${lab}-${machine}`;
 const slowly = { timeout: 300_000 };
-
-/** Offers the Redfish service of kvm2, which has a network of its own, on a local port. */
-const redfishRelay = `import { spawn } from "node:child_process";
-import { createServer } from "node:net";
-createServer((socket) => {
-  const relay = spawn("sh", ["-c", "exec ${inNetworkOf("kvm2-bmc")} busybox nc 127.0.0.1 443"]);
-  for (const stream of [socket, relay.stdin]) stream.on("error", () => undefined);
-  socket.pipe(relay.stdin);
-  relay.stdout.pipe(socket);
-  socket.once("close", () => relay.kill());
-}).listen(8443, "127.0.0.1");`;
-
-function runsDuringTest(command: string): void {
-  const child = spawn("sh", ["-c", `exec ${command}`], { stdio: "ignore" });
-  onTestFinished(() => void child.kill());
-}
 
 describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requires root and chromium)", () => {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-first-run-"));
-  const file = (name: string, text: string): string => {
-    writeFileSync(join(folder, name), text, { mode: 0o700 });
-    return join(folder, name);
-  };
+  const { file, runsDuringTest, offerRedfish, launch } = administratorsNetwork(lab, folder);
 
   beforeAll(async () => {
     const topology = readFileSync(join(root, "testing/lab/topologies/linux-hosts.yaml"), "utf8");
@@ -67,12 +47,9 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       await on("adm", "rm /root/.ssh/*; trunkline serve --detach");
       const token = await on("adm", "cat /root/.local/state/trunkline/first-admin-token");
       const agent = file("snmpd.conf", "rocommunity first-run 127.0.0.1\n");
-      runsDuringTest(
-        `${inNetworkOf("adm")} env SNMP_PERSISTENT_DIR=${folder} snmpd -f -C -c ${agent} -I -smux 127.0.0.1:1161`,
-      );
-      runsDuringTest(`${inNetworkOf("adm")} ${process.execPath} ${file("relay.mjs", redfishRelay)}`);
-      const executablePath = file("chromium", `#!/bin/sh\nexec ${inNetworkOf("adm")} ${findBrowser()} "$@"\n`);
-      await using browser = await chromium.launch({ executablePath });
+      runsDuringTest(`env SNMP_PERSISTENT_DIR=${folder} snmpd -f -C -c ${agent} -I -smux 127.0.0.1:1161`);
+      const redfish = offerRedfish("kvm2");
+      await using browser = await launch(findBrowser());
       await using open = await openPage(browser, { url: "http://127.0.0.1:8440" });
       const { page, faults } = open;
       const dialog = page.getByRole("dialog");
@@ -150,14 +127,13 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       await click("Remove", dialog);
       await page.getByRole("heading", { name: "Switches", level: 1 }).waitFor();
 
-      const controller = join(process.env["TRUNKLINE_LAB_ROOT"] ?? "/var/lib/trunkline/lab", lab, "kvm2-bmc");
       for (const host of ["kvm1", "kvm2"]) {
         await page.goto(`/hosts/${host}`);
         await click("Add power control");
         await dialog.getByLabel("Method").selectOption("redfish");
-        await fill("Address", "127.0.0.1:8443");
-        await fill("User", "trunkline");
-        await fill("Password", readFileSync(join(controller, "password"), "utf8").trim());
+        await fill("Address", redfish.address);
+        await fill("User", redfish.user);
+        await fill("Password", redfish.password);
         await click("Test and add");
         await dialog.getByRole("checkbox").check();
         await click("Test and add");
@@ -173,7 +149,7 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       await follow("Overview");
       await page.getByText("Other steps").click();
       await page.getByText(/storage lease for kvm1$/).waitFor();
-      await follow("Choose a VM");
+      await page.goto("/vms");
       await follow("app1");
       await click("Migrate");
       await page.getByRole("button", { name: "Migrate to kvm2", disabled: false }).waitFor(slowly);

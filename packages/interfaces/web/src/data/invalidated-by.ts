@@ -48,10 +48,10 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "gateway":
       return ["fabric", "balance"];
     case "task":
-      return ["tasks"];
+      return ["tasks", "automation"];
     case "automation":
       return ["automation", "failover", "alarms"];
     case "action":
-      return [event.action.split(".")[0] ?? ""];
+      return [event.action.split(".")[0] ?? "", "automation"];
   }
 }

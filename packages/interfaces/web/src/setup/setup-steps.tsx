@@ -1,11 +1,15 @@
 /** The setup guide: the next step, and all others on request. */
 import { Button } from "@patternfly/react-core";
 import { useState } from "react";
-import { nextStep } from "@trunkline/model";
+import { nextStep, skippedWith } from "@trunkline/model";
 import type { AutomationStep } from "@trunkline/model";
+import { ActButton } from "../controls/act-button.tsx";
+import { CodeLine } from "../controls/code-line.tsx";
+import { ErrorAlert } from "../controls/error-alert.tsx";
 import { Panel } from "../controls/panel.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { VerdictText } from "../controls/verdict.tsx";
+import { useAct } from "../data/use-act.ts";
 import { useAnswer } from "../data/use-answer.ts";
 import { limits } from "../limits.ts";
 import { AnswerView } from "../states/answer-view.tsx";
@@ -25,7 +29,7 @@ export function SetupSteps({ canHide = false }: { readonly canHide?: boolean }) 
   if (isHidden || (canHide && next === undefined)) return null;
   return (
     <Panel
-      title="Next step"
+      title={next?.isOptional === true ? "Optional step" : "Next step"}
       isWide
       beside={
         canHide && (
@@ -38,11 +42,11 @@ export function SetupSteps({ canHide = false }: { readonly canHide?: boolean }) 
       <AnswerView answer={answer} name="setup steps">
         {({ items }) => (
           <>
-            {next === undefined ? <p>The setup is complete.</p> : <Step step={next} />}
+            {next === undefined ? <p>The setup is complete.</p> : <Step step={next} all={items} />}
             {items.length > 1 && (
               <details className="tl-step">
                 <summary>Other steps</summary>
-                {items.map((step) => step !== next && <Step key={step.title} step={step} />)}
+                {items.map((step) => step !== next && <Step key={step.title} step={step} all={items} />)}
               </details>
             )}
           </>
@@ -52,16 +56,43 @@ export function SetupSteps({ canHide = false }: { readonly canHide?: boolean }) 
   );
 }
 
-function Step({ step }: { readonly step: AutomationStep }) {
-  const { title, state, page, action = title, alternative } = step;
+function Step({ step, all }: { readonly step: AutomationStep; readonly all: readonly AutomationStep[] }) {
+  const { id, title, state, action = title, alternative, isSkipped = false } = step;
+  const set = useAct("service.set");
+  const ways = isSkipped ? [] : [{ ...step, action }, ...(alternative === undefined ? [] : [alternative])];
   return (
     <div className="tl-step">
-      <strong>{title}</strong> <VerdictText verdict={step} />
+      <strong>{title}</strong> {isSkipped && state !== "good" ? "Skipped" : <VerdictText verdict={step} />}
       {state !== "good" && (
-        <p>
-          <ScreenLink to={page}>{action}</ScreenLink>
-          {alternative !== undefined && <ScreenLink to={alternative.page}>{alternative.action}</ScreenLink>}
-        </p>
+        <>
+          {ways.map(
+            (way) =>
+              way.hasNoForm === true && (
+                <CodeLine key={way.command} text={way.command} label={`Copy the command: ${way.action}`} isOpen />
+              ),
+          )}
+          <p>
+            {ways.map(
+              (way) =>
+                way.hasNoForm !== true && (
+                  <ScreenLink key={way.page} to={way.page}>
+                    {way.action}
+                  </ScreenLink>
+                ),
+            )}
+            {id !== undefined && (
+              <ActButton
+                needs="admin"
+                variant="link"
+                isPending={set.isPending}
+                onAct={() => set.mutate({ body: { path: "setup.skipped", value: skippedWith(all, id, !isSkipped) } })}
+              >
+                {isSkipped ? "Propose again" : "Skip"}
+              </ActButton>
+            )}
+          </p>
+          <ErrorAlert error={set.error} />
+        </>
       )}
     </div>
   );

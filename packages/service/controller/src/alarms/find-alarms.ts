@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, grouped, listText, noFindings, ratioText } from "@trunkline/model";
+import { commandLine, grouped, isDrillVm, listText, noFindings, ratioText } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -152,6 +152,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     return name === undefined ? alarm : { ...alarm, vms: [name] };
   };
   return [...[...found, ...matrixAlarms(sources.matrix, found)].map(named), ...(sources.ofManagers ?? [])]
+    .filter(({ vm }) => !isDrillVm(vm))
     .map(withVmName)
     .toSorted((one, other) => rank(one) - rank(other));
 }

@@ -35,6 +35,7 @@ import type { VmReturns } from "../maintenance/vm-returns.ts";
 import type { QuarantineController } from "../maintenance/quarantine-controller.ts";
 import { completedEvacuation, completedPlan } from "./managed-evacuation.ts";
 import { untilSilent } from "../knowledge/silent-hosts.ts";
+import { proposedAddressOf } from "../hosts/ping-from-peers.ts";
 
 export interface HostRequestsOptions {
   readonly world: InformedWorld;
@@ -76,6 +77,10 @@ export class HostRequests implements HostPlane {
 
   async add(host: NewHost, actor: string): Promise<HostObservation> {
     return await this.#options.hosts.add(host, actor, this.#options.stopSignal);
+  }
+
+  proposedMigrationAddress(host: HostName): string | undefined {
+    return proposedAddressOf(this.#options.world, host);
   }
 
   async setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void> {

@@ -17,6 +17,7 @@ export interface PeerPings {
   readonly host: HostName;
   /** The host's address in the inventory. Without one, the pings went to its addresses in `network`. */
   readonly address: string | undefined;
+  readonly proposed?: string | undefined;
   readonly network: HostNetwork | undefined;
   readonly results: readonly PingResult[];
 }
@@ -38,6 +39,18 @@ export interface SignsOfLife {
 export const migrationAddressOf = (world: InformedWorld, host: HostName): string | undefined =>
   world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
 
+/** Returns the address that a migration from another host would choose, from the last readings. */
+export function proposedAddressOf(world: InformedWorld, host: HostName): string | undefined {
+  const own = lastNetworkOf(world, host);
+  if (own === undefined || migrationAddressOf(world, host) !== undefined) return undefined;
+  for (const { name } of world.inventory.hosts) {
+    const other = name === host ? undefined : lastNetworkOf(world, name);
+    const [best] = other === undefined ? [] : sharedNetworks(other, own);
+    if (best !== undefined) return best.targetAddress;
+  }
+  return undefined;
+}
+
 export async function pingFromPeers(
   world: InformedWorld,
   host: HostName,
@@ -52,7 +65,7 @@ export async function pingFromPeers(
       return network === undefined ? [] : await pingShared(world, from, network, signal);
     }),
   );
-  return { host, address, network, results: results.flat() };
+  return { host, address, proposed: proposedAddressOf(world, host), network, results: results.flat() };
 }
 
 /** Pure. @param answered the pings that the host answered while it was healthy. */
@@ -77,8 +90,12 @@ export function blindWitnessesOf(pings: PeerPings): string | null {
 }
 
 /** Returns why a silence of these pings would not show that the host is cut off from all networks. */
-function whyTooFew({ host, address, network, results }: PeerPings, counted: readonly PingResult[]): string | null {
-  const withFix = (why: string): string => `${why}. Name its address in the migration network ${addressFix(host)}`;
+function whyTooFew(
+  { host, address, proposed, network, results }: PeerPings,
+  counted: readonly PingResult[],
+): string | null {
+  const withFix = (why: string): string =>
+    `${why}. Name its address in the migration network ${addressFix(host, proposed)}`;
   if (address === undefined && network === undefined) return withFix("the host's address is unknown");
   if (counted.length === 0) {
     const [failed] = results.flatMap(({ from, isSeen }) => (typeof isSeen === "string" ? [`${from}: ${isSeen}`] : []));
@@ -104,8 +121,8 @@ function blindText({ host }: PeerPings, blind: readonly PingResult[]): string {
   return `${listText(sendersOf(blind))} got no answer from ${addresses} while ${host} was healthy. Repair that network and allow pings in it, or name the right address ${addressFix(host)}`;
 }
 
-const addressFix = (host: HostName): string =>
-  `with: ${commandLine`trunkline host set ${host} --migration-address IP`}, or as migration.address in an inventory file`;
+const addressFix = (host: HostName, address = "IP"): string =>
+  `with: ${commandLine`trunkline host set ${host} --migration-address ${address}`}, or as migration.address in an inventory file`;
 
 const sendersOf = (results: readonly PingResult[]): readonly HostName[] => [
   ...new Set(results.map(({ from }) => from)),

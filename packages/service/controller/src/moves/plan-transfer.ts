@@ -17,7 +17,7 @@ import {
   withWorstLong,
   worstOf,
 } from "@trunkline/migration";
-import { defined } from "@trunkline/model";
+import { defined, isDrillVm } from "@trunkline/model";
 import type { IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
 import type { DirtySample, DiskCopy, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
@@ -87,7 +87,13 @@ export async function planTransfer(
   const disks = diskCopiesOf(facts);
   const pathBps = memoryPathBps(facts.fabric, request.source, request.target);
   const declared = declaredBps(world.inventory, facts);
-  const onPath = recentOf(finishedBeside(ofAny, (move) => isSamePath(move, request)));
+  const ofPair = finishedBeside(ofAny, (move) => isSamePath(move, request));
+  // One copy does not overrule the speed of a link, and a drill visits each host, but not each pair of hosts.
+  const isOfDrill = ({ vm, source, target }: MoveRequest): boolean =>
+    isDrillVm(vm) && [source, target].some((host) => host === request.source || host === request.target);
+  const onPath = recentOf(
+    ofPair.length > 1 ? ofPair : finishedBeside(ofAny, (move) => isSamePath(move, request) || isOfDrill(move.request)),
+  );
   const expectedBps = lowerOf(rateBps, roomBps);
   const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
   const known: PredictionInput = {

@@ -67,6 +67,7 @@ import type {
 } from "@trunkline/model";
 import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
+import type { DrillPlane } from "./drill-plane.ts";
 import type { StoragePlane } from "./storage-plane.ts";
 import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
@@ -367,6 +368,8 @@ export interface HostPlane {
    * Without a name, uses the hostname. @throws host.invalid, host.exists, host.unreachable, host.failed, store.failed.
    */
   add(host: NewHost, actor: string): Promise<HostObservation>;
+  /** Returns the address on which migrations would arrive, if the host has none set and shares a network with another. */
+  proposedMigrationAddress(host: HostName): string | undefined;
   /** @throws host.unknown, host.declared; host.invalid or host.failed unless the host reports this address. */
   setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void>;
   /** @throws host.unknown, host.declared. */
@@ -476,6 +479,7 @@ export interface SlowdownPlane {
 export interface ControlPlane {
   readonly slowdowns: SlowdownPlane;
   readonly problems: ProblemPlane;
+  readonly drills: DrillPlane;
   readonly alarms: AlarmPlane;
   readonly tasks: TaskPlane;
   readonly loads: LoadPlane;

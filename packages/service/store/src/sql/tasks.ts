@@ -2,7 +2,7 @@
 import { sql } from "kysely";
 import type { Selectable } from "kysely";
 import { isTaskOpen } from "@trunkline/model";
-import type { TaskRecord } from "@trunkline/model";
+import type { TaskKindName, TaskRecord } from "@trunkline/model";
 import type { TaskChange, TaskRecords } from "@trunkline/ports";
 import { run } from "./access.ts";
 import type { Access, Query } from "./access.ts";
@@ -50,6 +50,12 @@ export class SqlTasks implements TaskRecords {
     // The partial index of open tasks needs a literal value.
     const open = rows.where("is_over", "=", sql.lit(0)).orderBy("is_queued").orderBy("sequence");
     return await this.#read(limit === undefined ? open : open.limit(limit));
+  }
+
+  async newest(kind: TaskKindName): Promise<TaskRecord | undefined> {
+    // The range uses the index of the IDs, in every collation.
+    const ofKind = rows.where("id", ">", kind).where("id", "<", `${kind}z`).where("id", "like", `${kind}:%`);
+    return (await this.#read(ofKind.orderBy("sequence", "desc").limit(1)))[0];
   }
 
   async children(parent: string, limit?: number): Promise<readonly TaskRecord[]> {

@@ -1,12 +1,14 @@
 import { randomUUID } from "node:crypto";
+import { Argument } from "commander";
 import type { Command } from "commander";
+import { nextStep, skippableSteps, skippedWith } from "@trunkline/model";
 import type { Automation } from "@trunkline/model";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import { withClient } from "../../access/open-client.ts";
 import type { GlobalOptions } from "../../context.ts";
 import { note, printJson, printText } from "../../output/print.ts";
 import { localTime } from "../../output/units.ts";
-import { stepLines } from "../../output/verdict-text.ts";
+import { nextStepLines, stepLines } from "../../output/verdict-text.ts";
 
 export function addAutomationCommands(program: Command): void {
   const automation = program.command("automation").description("set up, pause and resume automatic migrations");
@@ -22,6 +24,14 @@ export function addAutomationCommands(program: Command): void {
       );
       if (options.json === true) printJson({ steps: items });
       else printText(items.map(stepLines));
+    });
+  automation
+    .command("skip")
+    .addArgument(new Argument("<step>", "step of the checklist").choices(skippableSteps))
+    .option("--undo", "propose the step again")
+    .description("pass over a step of the checklist; changes no mode")
+    .action(async (step: string, _: unknown, command: Command) => {
+      await skip(step, command.optsWithGlobals<GlobalOptions & { readonly undo?: boolean }>());
     });
   automation
     .command("show")
@@ -53,6 +63,17 @@ export function addAutomationCommands(program: Command): void {
     .action(async (_: unknown, command: Command) => {
       await change(command.optsWithGlobals<GlobalOptions>(), undefined);
     });
+}
+
+async function skip(step: string, options: GlobalOptions & { readonly undo?: boolean }): Promise<void> {
+  const { value, items } = await withClient(options, { acts: true, needsService: true }, async ({ client }) => {
+    const checklist = async () => await client.call("automation.checklist", {}, { signal: requestTimeout("long") });
+    const body = { path: "setup.skipped", value: skippedWith((await checklist()).items, step, options.undo !== true) };
+    await client.call("service.set", { body }, { signal: requestTimeout(), idempotencyKey: randomUUID() });
+    return { ...body, ...(await checklist()) };
+  });
+  if (options.json === true) printJson({ skipped: value, nextStep: nextStep(items) ?? null });
+  else printText(nextStepLines(nextStep(items)));
 }
 
 async function change(options: GlobalOptions, reason: string | undefined): Promise<void> {

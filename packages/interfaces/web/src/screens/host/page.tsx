@@ -34,6 +34,7 @@ import { CockpitLink } from "../../hosts/cockpit-link.tsx";
 import { useNow } from "../../show/now.ts";
 import { moment } from "../../show/time.ts";
 import { uptimeText } from "../../vms/uptime-text.ts";
+import { AddressDialog } from "./address-dialog.tsx";
 import { Compatibility } from "./compatibility.tsx";
 import { Network } from "./network.tsx";
 import { PowerControls } from "./power-controls.tsx";
@@ -63,6 +64,7 @@ export function Page() {
     { params: { name } },
     { everyMs: limits.planRefreshMs, enabled: isOwn },
   ).data;
+  const proposed = address.get("address");
   return (
     <>
       <ScreenHead title={name} beside={host.data !== undefined && <HostState host={host.data} />}>
@@ -78,6 +80,9 @@ export function Page() {
           {manager?.allows.length === 0 ? "Check evacuation" : "Maintenance mode"}
         </ActButton>
       </ScreenHead>
+      {proposed !== undefined && (
+        <AddressDialog host={name} proposed={proposed} close={() => address.set({ address: undefined })} />
+      )}
       <ObjectAlarms of={name} />
       {maintenance.data !== undefined && <VmReturn status={maintenance.data} />}
       <AnswerView answer={host} name={`host ${name}`}>
