@@ -28,6 +28,10 @@ describe.runIf(process.getuid?.() === 0)("the drill", () => {
   const contents = async (): Promise<readonly string[]> =>
     await Promise.all(hosts.map(async (host) => await sh(host, "virsh list --all; ls -A /var/tmp /srv/vms")));
 
+  async function expectUnchanged(): Promise<void> {
+    await expect.poll(contents, { timeout: 60_000, interval: 1_000 }).toEqual(before);
+  }
+
   const findingsOf = ({ hosts: rows }: Drill) =>
     rows.flatMap(({ host, findings }) => findings.map((one) => ({ host, ...one })));
 
@@ -37,9 +41,7 @@ describe.runIf(process.getuid?.() === 0)("the drill", () => {
     before = await contents();
   }, labBuildMs);
 
-  afterEach(async () => {
-    await expect.poll(contents, { timeout: 60_000, interval: 1_000 }).toEqual(before);
-  }, 90_000);
+  afterEach(expectUnchanged, 90_000);
 
   afterAll(async () => {
     await labDown({ name });

@@ -81,7 +81,7 @@ describe.runIf(process.getuid?.() === 0 && hasBrowser())("one list of problems",
     process.stdout.write(`${what}: map, list and webhook agree after ${Math.round(performance.now() - beganMs)} ms\n`);
     const { problems } = (await command("status")).json as { readonly problems: readonly ClusterProblem[] };
     const titles = problems.flatMap(({ title, isAlarm }) => (isAlarm ? [title] : []));
-    expect(titles).toEqual(wanted === undefined ? [] : expect.arrayContaining([expect.stringMatching(wanted)]));
+    expect(titles.join("\n")).toMatch(wanted ?? /^$/);
     if (pictures !== undefined) await page.screenshot({ path: join(pictures, `${what.replaceAll(" ", "-")}.png`) });
   }
 
@@ -135,6 +135,7 @@ describe.runIf(process.getuid?.() === 0 && hasBrowser())("one list of problems",
     await expectAgreement("libvirtd stopped", /kvm2/, ["kvm2"]);
     await Promise.all([reach("kvm2", "up"), lab.startLibvirtd("kvm2")]);
     await expectAgreement("libvirtd started", undefined, []);
+    expect(open.faults).toEqual([]);
   });
 
   test("a host without power, whose VMs restart", async () => {

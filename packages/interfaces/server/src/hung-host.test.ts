@@ -37,7 +37,7 @@ async function waitOf(id: OperationId): Promise<number> {
     url: `${path}?${queries[id] ?? ""}`,
     headers: bearer(service.tokens.admin),
   });
-  expect(answer.statusCode, answer.body).not.toBe(500);
+  expect(answer.statusCode, `the answer: ${answer.body}`).not.toBe(500);
   return service.virtualMs() - beganMs;
 }
 

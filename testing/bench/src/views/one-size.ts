@@ -36,7 +36,12 @@ export async function measure(hosts: number, idleMs: number, signal: AbortSignal
   const config = readConfig();
   const [failover, balance] = [{ ...config.failover }, { ...config.balance }];
   const service = new Service({
-    ...{ failover, balance, store, network: config.network, storage: config.storage, log: silentLog },
+    failover,
+    balance,
+    store,
+    network: config.network,
+    storage: config.storage,
+    log: silentLog,
     world: countedWorld(cluster.connect("controller").world, counts),
     as: "service",
     observeIntervalMs: config.observe.intervalMs,

@@ -65,7 +65,10 @@ export function sharedReport(
       memoryMiB: figures?.memoryMiB,
       libvirt: figures && versionText(figures.libvirtVersion),
       qemu: figures && versionText(figures.hypervisorVersion),
-      ...{ proven, from: numberOf(from), rateBps, pauseMs },
+      proven,
+      from: numberOf(from),
+      rateBps,
+      pauseMs,
       findings: findings.map(({ rule, severity }) => ({ rule, severity })),
     };
   });
