@@ -88,11 +88,11 @@ describe.runIf(process.getuid?.() === 0)("the drill", () => {
     test("damaged memory of the guest is found", async () => {
       const running = start(...small);
       await running.says(/migrating the VM/);
-      // The guest's memory is the only mapping of this size.
+      // The guest's memory is the only mapping of this size. The lab makes it 8 KiB smaller for old versions of QEMU.
       const damage = `import sys
 for line in open(f"/proc/{sys.argv[1]}/maps"):
     first, last = (int(text, 16) for text in line.split()[0].split("-"))
-    if 64 * 2**20 - 8192 == last - first and "rw" in line:
+    if 0 <= 64 * 2**20 - (last - first) <= 8192 and "rw" in line:
         with open(f"/proc/{sys.argv[1]}/mem", "r+b", 0) as memory:
             memory.seek(first + 32 * 2**20)
             print(memory.write(b"damage"))`;
