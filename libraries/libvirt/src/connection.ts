@@ -65,6 +65,7 @@ export class RpcConnection implements Connection {
   readonly #callTimeoutMs: number;
   readonly #listeners = new Set<(event: LibvirtEvent) => void>();
   readonly #registrations = new Map<EventKind, Promise<void>>();
+  #hasAbortedStream = false;
 
   constructor(stream: Duplex, uri: string, callTimeoutMs = CALL_TIMEOUT_MS) {
     this.uri = uri;
@@ -110,7 +111,9 @@ export class RpcConnection implements Connection {
     args: ProcedureArgs<P>,
     { timeoutMs = this.#callTimeoutMs, signal }: CallOptions = {},
   ): Promise<Duplex> {
-    return await this.#channel.openStream(procedure, procedureOf(procedure), args, { timeoutMs, signal });
+    const stream = await this.#channel.openStream(procedure, procedureOf(procedure), args, { timeoutMs, signal });
+    stream.once("close", () => (this.#hasAbortedStream ||= !stream.writableFinished));
+    return stream;
   }
 
   onEvent(listener: (event: LibvirtEvent) => void): () => void {
@@ -127,6 +130,9 @@ export class RpcConnection implements Connection {
   }
 
   async close(): Promise<void> {
+    // libvirtd 11.3 deadlocks if it handles the abort of a stream after the end of its connection. It has handled the
+    // abort before it answers a later call.
+    if (this.#hasAbortedStream && this.isOpen) await this.call("connectGetLibVersion", {}).catch(() => undefined);
     await this.#channel.close();
   }
 

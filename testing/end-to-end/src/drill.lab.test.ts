@@ -2,10 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { realWorld } from "@trunkline/adapters";
 import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
+import { hostName, vmId } from "@trunkline/model";
 import type { Drill, MoveReport } from "@trunkline/model";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { labCommands } from "./testing/lab-commands.fixture.ts";
 import { labBuildMs, linuxHosts, releaseLab } from "./testing/release-lab.fixture.ts";
@@ -77,6 +80,20 @@ describe.runIf(process.getuid?.() === 0)("the drill", () => {
     running.signal(signal);
     const { json } = await running.ended;
     expect((json as Drill | undefined)?.state).toBe(signal === "SIGINT" ? "cancelled" : undefined);
+  });
+
+  test("a slow libvirtd survives the end of a console", async () => {
+    const world = realWorld(lab.inventory());
+    onTestFinished(async () => await world.close());
+    const [vm, daemon] = [vmId(await sh("kvm1", "virsh domuuid app1")), lab.libvirtdPid("kvm1") ?? Number.NaN];
+    for (let round = 0; round < 5; round += 1) {
+      const line = await world.hypervisor(hostName("kvm1")).openConsole(vm, "serial", AbortSignal.timeout(30_000));
+      process.kill(daemon, "SIGSTOP");
+      line?.close();
+      await sleep(300);
+      process.kill(daemon, "SIGCONT");
+      expect(await sh("kvm1", "timeout 20 virsh list --name")).toContain("app1");
+    }
   });
 
   describe("with a controller", () => {

@@ -130,6 +130,18 @@ describe("the ssh connection to a host", () => {
     expect(forwards).toHaveLength(2);
   });
 
+  it("ends a login that it has given up when it is closed, also if the host hangs", async () => {
+    const connection = connectionWith(standInSsh());
+    await connection.open(never);
+    const [shell] = connection.shells;
+    let hasEnded = false;
+    void shell?.ended.then(() => (hasEnded = true));
+    void shell?.run(["sleep", "5"]).catch(() => undefined);
+    connection.giveUp();
+    await connection.close();
+    expect(hasEnded).toBe(true);
+  });
+
   it("removes its socket when it is closed", async () => {
     const connection = connectionWith(standInSsh());
     await connection.open(never);

@@ -28,6 +28,8 @@ export class SshConnection {
   readonly #program: string;
   readonly #forwards = new Map<string, string>();
   readonly #shells: RemoteShell[] = [];
+  /** A host that hangs never ends them. */
+  readonly #retired = new Set<RemoteShell>();
   readonly #abortController = new AbortController();
   #folder: string | undefined;
   #logins = 0;
@@ -105,14 +107,18 @@ export class SshConnection {
   /** Lets the next caller open a new connection. The old one closes after its last use. */
   giveUp(): void {
     this.#login = undefined;
-    for (const shell of this.#shells.splice(0)) shell.retire();
+    for (const shell of this.#shells.splice(0)) {
+      shell.retire();
+      this.#retired.add(shell);
+      void shell.ended.then(() => this.#retired.delete(shell));
+    }
   }
 
   async close(): Promise<void> {
     this.#abortController.abort(new Error("the connection is closed"));
     await this.#opening?.catch(() => undefined);
     this.#login = undefined;
-    const shells = this.#shells.splice(0);
+    const shells = [...this.#shells.splice(0), ...this.#retired];
     for (const shell of shells) shell.end();
     await Promise.all(shells.map(async ({ ended }) => await ended));
     if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true });
