@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
-import { findBrowser, hasBrowser, openPage } from "@trunkline/web/testing";
+import { administratorsNetwork, buildPages, findBrowser, hasBrowser, openPage } from "@trunkline/web/testing";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { setup as buildPages } from "../../../packages/interfaces/web/src/browser/build-pages.ts";
-import { administratorsNetwork } from "../../../packages/interfaces/web/src/browser/lab-network.fixture.ts";
 import { labCommands } from "./testing/lab-commands.fixture.ts";
 import { labBuildMs, releaseLab } from "./testing/release-lab.fixture.ts";
 

@@ -164,8 +164,8 @@ export class LiveConfig {
         hint: "Change it in the file and restart the controller, or remove it from the file and repeat the command.",
       });
     const { [path]: _, ...others } = this.#stored;
-    const isEntry = field.isList && typeof value === "string";
-    const stored = value === null ? others : { ...others, [path]: isEntry ? [value] : plainValue(path, value) };
+    const isEntry = field.isList && (typeof value === "string" || typeof value === "number");
+    const stored = value === null ? others : { ...others, [path]: isEntry ? [String(value)] : plainValue(path, value) };
     const now = this.#with(stored);
     if (now === undefined) {
       const why = this.#problemWith(stored, path) ?? `expected ${field.takes}`;

@@ -10,6 +10,9 @@ import type { Browser, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { ServiceFixture } from "./service.fixture.ts";
 
+export { setup as buildPages } from "./build-pages.ts";
+export { administratorsNetwork } from "./lab-network.fixture.ts";
+
 const names = ["chromium", "chromium-browser", "google-chrome"];
 
 export function findBrowser(): string | undefined {

@@ -1,8 +1,8 @@
 /** Builds the pages before the browser tests, so that they do not test an earlier build. */
 import { join } from "node:path";
-import { build } from "vite";
 
 export async function setup(): Promise<void> {
+  const { build } = await import("vite");
   // Vitest sets NODE_ENV to "test", which would include React's development build.
   const { NODE_ENV: before } = process.env;
   process.env["NODE_ENV"] = "production";
