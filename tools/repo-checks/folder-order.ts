@@ -33,6 +33,7 @@ const controller: readonly string[] = [
   "maintenance",
   "power",
   "updates",
+  "drill",
   "host-requests",
   "alarms",
 ];

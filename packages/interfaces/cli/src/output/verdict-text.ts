@@ -1,4 +1,4 @@
-import { shownState, verdictLabel, verdictSubjects, verdictSummary } from "@trunkline/model";
+import { commandLine, shownState, verdictLabel, verdictSubjects, verdictSummary } from "@trunkline/model";
 import type { AutomationStep, ClusterVerdict, StatusVerdict } from "@trunkline/model";
 import { colours } from "./colours.ts";
 
@@ -33,5 +33,5 @@ export const nextStepLines = (step: AutomationStep | undefined): readonly string
     : [
         `${step.isOptional === true ? "Optional" : "Next"} step (all steps: trunkline automation checklist)`,
         ...stepLines(step),
-        ...(step.id === undefined ? [] : [`  skip it: trunkline automation skip ${step.id}`]),
+        ...(step.id === undefined ? [] : [`  skip it: ${commandLine`trunkline automation skip ${step.id}`}`]),
       ];

@@ -39,7 +39,7 @@ const placed = "trunkline-drill placed";
 const keeper = [
   'mkdir -m 755 "$1" 2>/dev/null || { [ -O "$1" ] && [ ! -L "$1" ]; } || { echo "cannot create $1" >&2; exit 1; }',
   'trap "" HUP INT TERM PIPE',
-  `read -r code && echo "$code" | base64 -d >"$1/guest" && chmod 644 "$1/guest" && echo ${placed} && timeout 6h cat >/dev/null`,
+  'read -r code && echo "$code" | base64 -d >"$1/guest" && chmod 644 "$1/guest" && echo "$4" && timeout 6h cat >/dev/null',
   'rm -rf "$1"',
   'timeout 60 virsh -c "$2" destroy "$3" >/dev/null 2>&1',
 ].join("; ");
@@ -85,7 +85,7 @@ async function place(
 ): Promise<() => Promise<void>> {
   const { path, socket } = parseLibvirtUri(uri);
   const local = `qemu://${path}${socket === undefined ? "" : `?socket=${encodeURIComponent(socket)}`}`;
-  const command = ["sh", "-c", keeper, "sh", folderOf(vm), local, vm.id];
+  const command = ["sh", "-c", keeper, "sh", folderOf(vm), local, vm.id, placed];
   // Without its own process group, Ctrl-C would end the VM before its migration is cancelled.
   const child = spawnWith(prefix, command, { stdio: "pipe", detached: true });
   let stderr = "";

@@ -1,6 +1,6 @@
 /** Takes the throw-away VM around the hosts with ordinary migrations, and cancels one of them. */
 import { openPortsFix } from "@trunkline/migration";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, DrillHost, ErrorCode, HostName, MoveOptions, MoveReport } from "@trunkline/model";
 import type { DrillGuests, DrillVm, World } from "@trunkline/ports";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
@@ -159,7 +159,7 @@ function failuresOf({ checks, failure, outcome, source, target, moveId }: MoveRe
   const [, address] = /unable to connect to server at '(.+):\d+'/.exec(message) ?? [];
   const fix =
     address === undefined
-      ? `see the details with: trunkline migration show ${moveId}`
+      ? `see the details with: ${commandLine`trunkline migration show ${moveId}`}`
       : openPortsFix(target, address, undefined);
   return [{ rule, severity: "block", subject: target, message, fix }];
 }
