@@ -22,7 +22,7 @@ export interface ExpiredTask {
 export interface TaskRecords {
   /** Adds or replaces tasks that have no other record, or whose record is unchanged. */
   put(change: TaskChange): Promise<void>;
-  /** Stores who cancels an open task. The first cancellation counts. */
+  /** Stores the user who cancels an open task. Later cancellations are ignored. */
   markCancelled(id: string, actor: string): Promise<void>;
   /** Omits unknown IDs. */
   find(ids: readonly string[]): Promise<readonly TaskRecord[]>;

@@ -1,4 +1,4 @@
-/** Measures what an open Overview loads while nobody uses it. */
+/** Measures the network traffic of an idle Overview page. */
 import type { Browser } from "playwright-core";
 import type { ServerProcess } from "../server-process.ts";
 import { visit } from "./visitor.ts";

@@ -23,7 +23,7 @@ import { actorName, entryOf } from "./task-entry.ts";
 
 type EventOf<Kind extends ClusterEvent["kind"]> = Extract<ClusterEvent, { readonly kind: Kind }>;
 
-/** Fields that differ from those of an ordinary event. */
+/** Overrides the default fields of the task. */
 type Part = Partial<Omit<Task, "at" | "title">> & Pick<Task, "title">;
 
 /** Returns the ID of the task that an event ends. */

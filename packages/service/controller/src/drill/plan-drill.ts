@@ -41,7 +41,7 @@ export function guestFor(
   return { accelerator, machine: best[0], memoryMiB: wantedMiB ?? Math.min(limits.memoryMiB[accelerator], fittingMiB) };
 }
 
-/** Takes first a VM of each folder of disks, and then one of each host, because processors differ by host. */
+/** Chooses one VM for each disk folder. Then adds one VM for each host, because hosts can have different processors. */
 export function sampleOf(vms: readonly PlacedVm[]): readonly PlacedVm[] {
   const foldersOf = ({ vm }: PlacedVm): string =>
     vm.disks.map(({ backing }) => (backing.kind === "file" ? folderOf(backing.path) : backing.kind)).join();
