@@ -1,5 +1,16 @@
 import { setMaxListeners } from "node:events";
+import module from "node:module";
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { limits } from "./limits.ts";
+
+// Node has this cache since 22.8. Its default folder is in /tmp, where another user could plant code.
+const { enableCompileCache } = module as { readonly enableCompileCache?: (folder: string) => void };
+try {
+  enableCompileCache?.(join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trunkline"));
+} catch {
+  // A user without a home folder works without the cache.
+}
 
 // One signal may end many requests at once, for example one for each host of a cluster.
 setMaxListeners(limits.listenersOfSignal);

@@ -2,6 +2,7 @@
  * Event for a request that has ended with its answer, such as rebooting a VM. Requests that start longer tasks have an
  * event only if they fail, because the tasks have their own events.
  */
+import { operations } from "@trunkline/api";
 import type { OperationId } from "@trunkline/api";
 import { hostName, vmsNamed } from "@trunkline/model";
 import type { ClusterEvent, VmObservation } from "@trunkline/model";
@@ -51,7 +52,7 @@ export function actionEventOf(
   const params = fieldsOf(request.params);
   const body = fieldsOf(request.body);
   const vm = vmNamed(vms, action.startsWith("vms.") ? params["id"] : (params["vm"] ?? body["vm"]));
-  const host = request.routeOptions.url?.startsWith("/api/v1/hosts/:name") === true ? params["name"] : undefined;
+  const host = operations[action].path.startsWith("/api/v1/hosts/:name") ? params["name"] : undefined;
   return {
     kind: "action",
     action,

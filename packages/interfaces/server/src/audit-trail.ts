@@ -2,9 +2,10 @@
  * One entry in the audit log for each request that changes something, including refused requests. A request is left
  * out only if its handler has declared a dry run.
  */
-import type { FastifyRequest } from "fastify";
+import type { OperationId } from "@trunkline/api";
 import type { ValueChange, VmObservation } from "@trunkline/model";
 import type { AuditEntry, Clock } from "@trunkline/ports";
+import type { ApiRequest } from "./call.ts";
 import { httpLimits } from "./limits.ts";
 import type { Caller } from "./auth/credentials.ts";
 
@@ -19,9 +20,9 @@ export interface ActionNote {
 }
 
 export interface AuditedRequest {
-  readonly request: FastifyRequest;
+  readonly request: ApiRequest;
   readonly caller: Caller | null;
-  readonly action: string;
+  readonly action: OperationId;
   readonly status: number;
   readonly address: string;
   readonly reason?: string | undefined;
@@ -62,7 +63,7 @@ export function namedIn(subject: string, vms: readonly VmObservation[]): Pick<Au
 }
 
 /** Describes the subject of the request. The body of a refused request may have any shape. */
-export function subjectOf({ params, body }: FastifyRequest, { subject }: ActionNote): string {
+export function subjectOf({ params, body }: ApiRequest, { subject }: ActionNote): string {
   if (subject !== undefined) return plain(subject);
   const words = [
     ...valuesOf(params, ["name", "id"]),

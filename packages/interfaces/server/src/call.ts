@@ -4,7 +4,7 @@ import type { OperationId, Operations, ReadInputOf, ReplyOf } from "@trunkline/a
 import type { AlarmMail, ConfigValue, LiveConfig } from "@trunkline/config";
 import type { ControlPlane } from "@trunkline/controller";
 import type { ClaimRules, Clock, LoginProvider, Random, Store } from "@trunkline/ports";
-import type { FastifyReply } from "fastify";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ActionNote } from "./audit-trail.ts";
 import type { Caller } from "./auth/credentials.ts";
 import type { Consoles } from "./consoles.ts";
@@ -19,6 +19,9 @@ export interface ProviderAccess {
   readonly rules: ClaimRules;
 }
 
+/** What rights, validation and audit read from a request, whether it came by HTTP or from this process. */
+export type ApiRequest = Pick<FastifyRequest, "id" | "params" | "query" | "body" | "headers" | "protocol">;
+
 export interface Call<Id extends OperationId> {
   readonly params: ReadInputOf<Id, "params">;
   readonly query: ReadInputOf<Id, "query">;
@@ -26,7 +29,10 @@ export interface Call<Id extends OperationId> {
   readonly caller: Operations[Id]["role"] extends "none" ? Caller | null : Caller;
   readonly signal: AbortSignal;
   readonly lastEventId: string | undefined;
-  readonly reply: FastifyReply;
+  readonly requestId: string;
+  readonly setHeaders: (headers: Readonly<Record<string, string>>) => void;
+  /** Undefined without HTTP, where nobody keeps cookies. */
+  readonly reply: FastifyReply | undefined;
   /** Adds details to the audit log and to the list of tasks. Later details replace earlier ones. */
   readonly note: (note: ActionNote) => void;
 }
@@ -88,6 +94,7 @@ export interface HandlerContext {
   readonly trials?: PolicyTrials;
   readonly stories?: Stories;
   readonly readiness: () => Readiness;
-  readonly metrics: { readonly contentType: string; text(now: { readonly eventClients: number }): Promise<string> };
-  readonly document: () => { readonly openapi: string };
+  /** Only a web server has these two. */
+  readonly metrics?: { readonly contentType: string; text(now: { readonly eventClients: number }): Promise<string> };
+  readonly document?: () => { readonly openapi: string };
 }

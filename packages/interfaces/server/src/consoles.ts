@@ -23,7 +23,7 @@ export interface ConsoleOptions {
   readonly known: () => readonly VmObservation[];
   readonly audit: AuditLog;
   readonly clock: Clock;
-  readonly logger: FastifyBaseLogger;
+  readonly logger: Pick<FastifyBaseLogger, "error">;
 }
 
 export interface ConsoleRequest {

@@ -9,7 +9,6 @@ import type { RawMessage, StreamMessage } from "@trunkline/api";
 import { moveId } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { injectTransport } from "./inject-transport.ts";
 import { httpLimits } from "./limits.ts";
 import { listen } from "./listen.ts";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
@@ -167,7 +166,7 @@ it("no event is lost or duplicated if connections break at random", async () => 
 });
 
 it("the client reconnects automatically, in process and over a socket", async () => {
-  for (const transport of [fetchTransport(url), injectTransport(service.app)]) {
+  for (const transport of [fetchTransport(url), service.direct("viewer")]) {
     const { newest } = await service.store.events.range();
     const stop = new AbortController();
     const { followEvents } = createClient({ transport, token: service.tokens.viewer });

@@ -1,8 +1,8 @@
 export { createAdminToken, mintCredential } from "./auth/credentials.ts";
 export type { MintedCredential, TokenSpec } from "./auth/credentials.ts";
 export type { Readiness } from "./call.ts";
+export { directTransport } from "./direct-transport.ts";
 export type { SubscribeProgress } from "./events/event-hub.ts";
-export { injectTransport } from "./inject-transport.ts";
 export { CallerSigner } from "./leader/caller-signature.ts";
 export type { HttpLimits } from "./limits.ts";
 export { listen } from "./listen.ts";
@@ -10,5 +10,5 @@ export type { ListenSpec } from "./listen.ts";
 export type { ComparisonSpec, PolicyTrials } from "./policy-trials.ts";
 export { ServedCertificate } from "./served-certificate.ts";
 export { buildServer } from "./server.ts";
-export type { ServerOptions } from "./server-options.ts";
+export type { DispatcherOptions, ServerOptions } from "./server-options.ts";
 export type { Stories, StoryStatus } from "./stories.ts";

@@ -5,10 +5,10 @@ import type { VmObservation } from "@trunkline/model";
 import { afterEach, describe, expect, it } from "vitest";
 import type { VmSpec } from "@trunkline/simulator";
 import { hostName } from "@trunkline/model";
-import { injectTransport } from "./inject-transport.ts";
 import { simulatedVms } from "./controller.fixture.ts";
 import { startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
+import type { Role } from "@trunkline/model";
 
 let service: ServiceFixture;
 const start = async (vms: readonly VmSpec[]): Promise<void> => {
@@ -18,7 +18,7 @@ afterEach(async () => {
   await service[Symbol.asyncDispose]();
 });
 
-const client = (token: string) => createClient({ transport: injectTransport(service.app), token });
+const client = (role: Role) => createClient({ transport: service.direct(role) });
 const signal = new AbortController().signal;
 
 interface Page<T> {
@@ -42,7 +42,7 @@ async function readAllPages<T>(
 
 describe("pages of VMs", () => {
   const vms = async (query: object, between?: () => Promise<void>): Promise<readonly VmObservation[]> => {
-    const { call } = client(service.tokens.viewer);
+    const { call } = client("viewer");
     return await readAllPages(
       async (cursor) => await call("vms.list", { query: { ...query, ...cursor } }, { signal }),
       between,
@@ -66,7 +66,7 @@ describe("pages of VMs", () => {
 
   it("combine filters, and report the number of matches", async () => {
     await start(simulatedVms(100));
-    const { call } = client(service.tokens.viewer);
+    const { call } = client("viewer");
     const page = await call(
       "vms.list",
       { query: { host: hostName("h1"), name: "VM-0000", power: "running", limit: 2 } },
@@ -79,7 +79,7 @@ describe("pages of VMs", () => {
 
   it("finds VMs by name, MAC address and UUID, and lists their names without pages", async () => {
     await start(simulatedVms(300));
-    const { call } = client(service.tokens.viewer);
+    const { call } = client("viewer");
     const namesFor = async (text: string): Promise<readonly string[]> =>
       (await call("vms.names", { query: { text } }, { signal })).items.map(({ name }) => name);
     expect(await namesFor("VM-00017")).toEqual(["vm-00017"]);
@@ -116,7 +116,7 @@ describe("pages of VMs", () => {
 
   it("refuse a cursor that belongs to another order", async () => {
     await start(simulatedVms(2));
-    const { call } = client(service.tokens.viewer);
+    const { call } = client("viewer");
     const { nextCursor } = await call("vms.list", { query: { limit: 1 } }, { signal });
     const query = { limit: 1, sort: "host", cursor: nextCursor ?? "" } as const;
     await expect(call("vms.list", { query }, { signal })).rejects.toMatchObject({ code: "request.invalid" });
@@ -125,17 +125,13 @@ describe("pages of VMs", () => {
   it("a VM in migration is shown with both copies", async () => {
     await start(simulatedVms(2));
     const one = service.cluster.vm("vm-00001");
-    await client(service.tokens.operator).call("moves.create", { body: { vm: one.name, target: "h3" } }, { signal });
+    await client("operator").call("moves.create", { body: { vm: one.name, target: "h3" } }, { signal });
     const copyCount = () => service.plane.cluster.snapshot().vms.filter(({ id }) => id === one.id).length;
     for (let turn = 0; turn < 300 && copyCount() < 2; turn += 1) {
       await service.pass(100);
       await service.plane.cluster.refresh(signal);
     }
-    const { copies } = await client(service.tokens.viewer).call(
-      "vms.show",
-      { params: { id: one.id.toUpperCase() } },
-      { signal },
-    );
+    const { copies } = await client("viewer").call("vms.show", { params: { id: one.id.toUpperCase() } }, { signal });
     expect(copies.map(({ host }) => host)).toEqual(["h2", "h3"]);
   });
 });
@@ -143,7 +139,7 @@ describe("pages of VMs", () => {
 it("migrations are listed newest first, and the audit log contains their requests", async () => {
   const vms = simulatedVms(12).map((vm) => ({ ...vm, host: "h1", isStopped: false }));
   await start(vms);
-  const { call } = client(service.tokens.admin);
+  const { call } = client("admin");
   for (const { name } of vms) await call("moves.create", { body: { vm: name, target: "h3" } }, { signal });
   const moves = await readAllPages(
     async (cursor) => await call("moves.list", { query: { limit: 5, ...cursor } }, { signal }),

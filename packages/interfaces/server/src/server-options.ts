@@ -9,14 +9,13 @@ import type { SubscribeProgress } from "./events/event-hub.ts";
 import type { Following } from "./leader/pass-on.ts";
 import type { KeyOf } from "./leader/caller-signature.ts";
 
-export interface ServerOptions {
+export interface DispatcherOptions {
   readonly plane: ControlPlane;
   readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads">;
   readonly clock: Clock;
   readonly random: Random;
-  readonly logger: FastifyBaseLogger;
+  readonly logger: Pick<FastifyBaseLogger, "warn" | "error">;
   readonly limits: HttpLimits;
-  readonly metrics: HandlerContext["metrics"];
   readonly about: HandlerContext["about"];
   readonly configuration?: NonNullable<HandlerContext["configuration"]>;
   readonly settings?: NonNullable<HandlerContext["settings"]>;
@@ -24,10 +23,15 @@ export interface ServerOptions {
   readonly trials?: NonNullable<HandlerContext["trials"]>;
   readonly stories?: HandlerContext["stories"];
   readonly readiness: () => Readiness;
+  readonly subscribeProgress?: SubscribeProgress;
+}
+
+export interface ServerOptions extends DispatcherOptions {
+  readonly logger: FastifyBaseLogger;
+  readonly metrics: NonNullable<HandlerContext["metrics"]>;
   /** PEM texts. Without them, the server uses plain HTTP, and `listen` allows only loopback addresses. */
   readonly tls?: TlsFiles;
-  readonly subscribeProgress?: SubscribeProgress;
-  /** Credentials that are never stored, for embedding commands and for commands on this machine. */
+  /** Credentials that are never stored, for commands on this machine. */
   readonly memoryCredentials?: readonly CredentialRecord[];
   /** Addresses and networks of reverse proxies. Their information about clients is trusted. */
   readonly trustedProxies?: readonly string[];

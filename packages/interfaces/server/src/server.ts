@@ -11,48 +11,23 @@ import swagger from "@fastify/swagger";
 import fastify, { LogController } from "fastify";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { serializerCompiler } from "fastify-type-provider-zod";
+import type { ZodType } from "zod";
 import { operationIds, operations, versionHeader } from "@trunkline/api";
 import type { Operation, OperationId } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
-import type { Snapshot, VmObservation } from "@trunkline/model";
-import type { Clock } from "@trunkline/ports";
-import { actionEventOf } from "./action-event.ts";
-import { auditEntryOf } from "./audit-trail.ts";
 import type { ActionNote } from "./audit-trail.ts";
 import { authenticator } from "./auth/caller.ts";
 import type { Identity } from "./auth/caller.ts";
 import { refusalFor } from "./auth/rights.ts";
-import type { Call, Handlers, HandlerContext } from "./call.ts";
-import { EventHub } from "./events/event-hub.ts";
-import { Consoles } from "./consoles.ts";
 import { compactAnswers } from "./compact-answers.ts";
+import { Dispatcher } from "./dispatcher.ts";
 import { closeGracefully } from "./graceful-close.ts";
-import { accountHandlers } from "./handlers/accounts.ts";
-import { alarmHandlers } from "./handlers/alarms.ts";
-import { clusterHandlers } from "./handlers/cluster.ts";
-import { diskMoveHandlers } from "./handlers/disk-moves.ts";
-import { fabricHandlers, switchHandlers } from "./handlers/fabric.ts";
-import { failoverHandlers } from "./handlers/failover.ts";
-import { bulkHandlers } from "./handlers/bulk.ts";
-import { balanceHandlers, batchHandlers, moveHandlers } from "./handlers/moves.ts";
-import { powerHandlers } from "./handlers/power.ts";
-import { poolHandlers, ruleHandlers } from "./handlers/rules.ts";
-import { scenarioHandlers } from "./handlers/scenarios.ts";
-import { searchHandlers } from "./handlers/search.ts";
-import { serviceHandlers } from "./handlers/service.ts";
-import { setupHandlers } from "./handlers/setup.ts";
-import { drillHandlers } from "./handlers/drills.ts";
-import { storageHandlers } from "./handlers/storage.ts";
-import { taskHandlers } from "./handlers/tasks.ts";
-import { updateHandlers } from "./handlers/updates.ts";
-import { vmHandlers } from "./handlers/vms.ts";
 import { Idempotency, sendAgain } from "./idempotency.ts";
 import type { Begun, Effect } from "./idempotency.ts";
 import { httpLimits } from "./limits.ts";
 import { madePlaceOf } from "./made-place.ts";
 import { documentOptions, routeSchemaOf } from "./openapi.ts";
 import { RefusedReads } from "./refused-reads.ts";
-import { resolveNames } from "./resolve-names.ts";
 import { addPages } from "./pages.ts";
 import { refusalOf, sendProblem, stamp } from "./problems.ts";
 import type { Refusal } from "./problems.ts";
@@ -60,12 +35,10 @@ import { rateGuard } from "./rate-guard.ts";
 import { serverFactory } from "./server-factory.ts";
 import { passOn } from "./leader/pass-on.ts";
 import { acceptSockets } from "./sockets.ts";
-import type { SocketAnswer, Sockets } from "./sockets.ts";
+import type { Sockets } from "./sockets.ts";
 import { unknownPath } from "./unknown-path.ts";
-import { refuseUndeclaredInput, validatorCompiler } from "./validator.ts";
+import { refuseUndeclaredInput, validate } from "./validator.ts";
 import type { ServerOptions } from "./server-options.ts";
-import { managerHandlers } from "./handlers/managers.ts";
-import { storyHandlers } from "./handlers/stories.ts";
 
 interface RequestState {
   identity: Identity;
@@ -95,59 +68,23 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
       sendProblem(request, reply, refusalOf(error));
     },
   });
-  app.setValidatorCompiler(validatorCompiler).setSerializerCompiler(serializerCompiler);
+  app.setValidatorCompiler<ZodType>(
+    ({ schema }) =>
+      (data: unknown) =>
+        validate(schema, data),
+  );
+  app.setSerializerCompiler(serializerCompiler);
   app.removeContentTypeParser("text/plain");
   await app.register(cookie);
   await app.register(rateLimit, { global: false });
   await app.register(swagger, documentOptions);
 
-  const hub = new EventHub({
-    log: store.events,
-    clock,
-    maxClients: limits.eventClients,
-    onFailure: (error) => {
-      logger.warn({ err: error }, "could not send events to a client");
-    },
-    subscribeProgress: options.subscribeProgress,
-  });
-  const vms = (): readonly VmObservation[] => options.plane.cluster.snapshot().vms;
-  const consoles = new Consoles({ vms: options.plane.vms, known: vms, audit: store.audit, clock, logger });
-  closeGracefully(app, hub, consoles);
-  const sockets = acceptSockets(app);
-  const context: HandlerContext = {
-    ...options,
-    hub,
-    consoles,
+  const dispatcher = new Dispatcher(options, {
     isSecure: options.tls !== undefined,
     document: () => app.swagger() as { readonly openapi: string },
-  };
-  const handlers: Handlers = {
-    ...serviceHandlers(context),
-    ...taskHandlers(context),
-    ...searchHandlers(context),
-    ...clusterHandlers(context),
-    ...failoverHandlers(context),
-    ...updateHandlers(context),
-    ...vmHandlers(context),
-    ...alarmHandlers(context),
-    ...fabricHandlers(context),
-    ...switchHandlers(context),
-    ...setupHandlers(context),
-    ...managerHandlers(context),
-    ...moveHandlers(context),
-    ...diskMoveHandlers(context),
-    ...batchHandlers(context),
-    ...bulkHandlers(context),
-    ...balanceHandlers(context),
-    ...powerHandlers(context),
-    ...ruleHandlers(context),
-    ...poolHandlers(context),
-    ...storageHandlers(context),
-    ...drillHandlers(context),
-    ...scenarioHandlers(context),
-    ...storyHandlers(context),
-    ...accountHandlers(context),
-  };
+  });
+  closeGracefully(app, dispatcher.hub, dispatcher.consoles);
+  const sockets = acceptSockets(app);
 
   const states = new WeakMap<FastifyRequest, RequestState>();
   const stateOf = (request: FastifyRequest): RequestState => {
@@ -215,17 +152,9 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     try {
       if (begun !== null)
         await idempotency.complete(begun, effectOf(id, status, { refusal, note }), { status, body: textOf(payload) });
-      // Requests over the rate limit are not logged: they could fill the disk.
-      if (status !== 429 && note?.isDryRun !== true) {
-        const reason = isExplained(status) ? refusal?.error.message : undefined;
-        const audited = { request, caller, action: id, status, address, reason, note };
-        await store.audit.append(auditEntryOf(audited, vms(), clock));
-        // The first request has its own entry, also if it still runs.
-        const isRepeated =
-          reply.getHeader("idempotency-replayed") !== undefined || refusal?.error.code === "request.in-doubt";
-        const event = isRepeated ? undefined : actionEventOf({ ...audited, tookMs: reply.elapsedTime }, vms());
-        if (event !== undefined) await store.events.append(event);
-      }
+      const isReplayed = reply.getHeader("idempotency-replayed") !== undefined;
+      const tookMs = reply.elapsedTime;
+      await dispatcher.record({ request, caller, action: id, status, address, note, refusal, tookMs, isReplayed });
     } catch (error) {
       // Only log the error: the action is already done or refused, so the client gets the answer unchanged.
       logger.error({ err: error, requestId: request.id }, "could not store the audit entry or the answer of a request");
@@ -258,16 +187,10 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     sendProblem(request, reply, refusal);
   });
 
-  const snapshot = (): Snapshot => options.plane.cluster.snapshot();
-  const missingVms = async (): Promise<readonly VmObservation[]> => await options.plane.failover.missingVms();
-  const routing = { bodyBytes: limits.bodyBytes, stateOf, snapshot, missingVms, sockets };
-  for (const id of operationIds) addRoute(app, id, handlers[id], { ...routing, clock });
+  for (const id of operationIds) addRoute(app, id, { bodyBytes: limits.bodyBytes, stateOf, dispatcher, sockets });
   await app.ready();
   return app;
 }
-
-/** Messages about invalid requests can quote secrets from the request, so they are not stored. */
-const isExplained = (status: number): boolean => [401, 403, 409].includes(status) || status >= 500;
 
 function effectOf(id: OperationId, status: number, { refusal, note }: Pick<RequestState, "refusal" | "note">): Effect {
   if (refusal?.isUnsettled === true) return "unknown";
@@ -279,10 +202,6 @@ function effectOf(id: OperationId, status: number, { refusal, note }: Pick<Reque
 const textOf = (payload: unknown): string =>
   typeof payload === "string" || Buffer.isBuffer(payload) ? payload.toString() : "";
 
-type LooseHandler = (
-  call: Call<OperationId>,
-) => Promise<{ readonly status: number | string; readonly body: unknown } | SocketAnswer>;
-
 function operationOf(request: FastifyRequest): Operation | undefined {
   const id = request.routeOptions.config.operation;
   return id === undefined ? undefined : operations[id];
@@ -290,18 +209,15 @@ function operationOf(request: FastifyRequest): Operation | undefined {
 
 interface RouteContext {
   readonly bodyBytes: number;
-  readonly clock: Clock;
   readonly stateOf: (request: FastifyRequest) => RequestState;
-  readonly snapshot: () => Snapshot;
-  readonly missingVms: () => Promise<readonly VmObservation[]>;
+  readonly dispatcher: Dispatcher;
   readonly sockets: Sockets;
 }
 
 function addRoute(
   app: FastifyInstance,
   id: OperationId,
-  handler: LooseHandler,
-  { bodyBytes, clock, stateOf, snapshot, missingVms, sockets }: RouteContext,
+  { bodyBytes, stateOf, dispatcher, sockets }: RouteContext,
 ): void {
   const operation: Operation = operations[id];
   app.route({
@@ -316,26 +232,20 @@ function addRoute(
       reply.raw.once("close", () => {
         gone.abort(new DOMException("the client closed the connection", "AbortError"));
       });
-      const lastEventId = request.headers["last-event-id"];
       if (operation.format === "socket") sockets.refuseOthers(request.raw);
       // Answer HEAD requests without opening the event stream, which would not end.
       if (operation.format === "events" && request.method === "HEAD")
         return await reply.type("text/event-stream").send();
-      const missing = id === "vms.power" || id === "vms.start-plan" ? await missingVms() : [];
-      const resolved = resolveNames(operation.path, request, snapshot, missing);
-      // The audit log needs the resolved names, because names can be reused.
-      request.params = resolved.params;
-      const answer = await handler({
-        ...resolved,
+      const answer = await dispatcher.perform(id, request, {
         caller: stateOf(request).identity.caller,
-        signal: AbortSignal.any([gone.signal, clock.deadline(answerMsOf(id))]),
-        lastEventId: typeof lastEventId === "string" ? lastEventId : undefined,
+        signal: gone.signal,
+        setHeaders: (headers) => void reply.headers(headers),
         reply,
-        note: (note: ActionNote) => {
+        note: (note) => {
           const state = stateOf(request);
           state.note = { ...state.note, ...note };
         },
-      } as unknown as Call<OperationId>);
+      });
       if ("serve" in answer) {
         void reply.hijack();
         sockets.changeOver(request.raw, answer);
@@ -363,18 +273,3 @@ function refuseKey(request: FastifyRequest): void {
     },
   );
 }
-
-const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
-  "moves.create",
-  "batches.create",
-  "maintenance.change",
-  "fabric.test",
-  "rules.add",
-  "compatibility.show",
-  "compatibility.baseline",
-  "managers.add",
-  "managers.record",
-]);
-
-const answerMsOf = (operation: OperationId): number =>
-  checkingOperations.has(operation) ? httpLimits.checksAnswerMs : httpLimits.answerMs;

@@ -2,7 +2,7 @@
 import { Writable } from "node:stream";
 import { systemClock, systemRandom } from "@trunkline/adapters";
 import { problemSchema, problemType } from "@trunkline/api";
-import type { Problem } from "@trunkline/api";
+import type { Problem, Transport } from "@trunkline/api";
 import { createLogger } from "@trunkline/config";
 import type { ServiceOptions } from "@trunkline/controller";
 import type { Role } from "@trunkline/model";
@@ -11,14 +11,17 @@ import type { HostSpec, VmSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import type { FastifyInstance, LightMyRequestResponse } from "fastify";
 import { expect } from "vitest";
-import { addToken } from "./auth/credentials.ts";
+import { addToken, mintCredential } from "./auth/credentials.ts";
 import { startController } from "./controller.fixture.ts";
 import type { SimulatedController } from "./controller.fixture.ts";
+import { directTransport } from "./direct-transport.ts";
 import type { ServerOptions } from "./server-options.ts";
 import { buildServer } from "./server.ts";
 
 export interface ServiceFixture extends AsyncDisposable, Omit<SimulatedController, "stop"> {
   readonly app: FastifyInstance;
+  /** The way of a command without a controller. */
+  readonly direct: (role: Role) => Transport;
   readonly store: Awaited<ReturnType<typeof openStore>>;
   readonly clock: MovableClock;
   readonly tokens: Readonly<Record<Role, string>>;
@@ -70,7 +73,7 @@ export async function startService(options: FixtureOptions = {}): Promise<Servic
     operator: await tokenOf("operator"),
     admin: await tokenOf("admin"),
   };
-  const app = await buildServer({
+  const serverOptions = {
     plane: simulated.plane,
     store,
     clock,
@@ -81,10 +84,19 @@ export async function startService(options: FixtureOptions = {}): Promise<Servic
     readiness: () => ({ isReady: true, why: "" }),
     ...others,
     limits: { ...defaultLimits, ...limits },
-  });
+  };
+  const app = await buildServer(serverOptions);
   return {
     ...simulated,
     app,
+    direct: (role) => {
+      const { record } = mintCredential(
+        { kind: "token", actor: `the-${role}`, role, livesMs: null },
+        clock,
+        systemRandom,
+      );
+      return directTransport(serverOptions, record);
+    },
     store,
     clock,
     tokens,

@@ -26,7 +26,7 @@ export function unknownPath(request: FastifyRequest): {
   return { refusal: { error, isDefect: false, ...(allowed.length === 0 ? {} : { status: 405 }) }, allowed };
 }
 
-function isAt(form: string, path: string): boolean {
+export function isAt(form: string, path: string): boolean {
   const formParts = form.split("/");
   const parts = path.split("/");
   return (

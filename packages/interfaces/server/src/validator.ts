@@ -1,6 +1,6 @@
-import type { FastifyRequest, FastifySchemaCompiler } from "fastify";
 import { z } from "zod";
 import type { Operation } from "@trunkline/api";
+import type { ApiRequest } from "./call.ts";
 import { validationMessages } from "./validation-messages.ts";
 
 export class SchemaMismatch extends Error {
@@ -16,13 +16,16 @@ export class SchemaMismatch extends Error {
   }
 }
 
-export const validatorCompiler: FastifySchemaCompiler<z.ZodType> =
-  ({ schema }) =>
-  (data: unknown) => {
-    // Fastify passes null for a missing body.
-    const { data: value, error } = schema.safeParse(data ?? undefined, { error: validationMessages });
-    return error === undefined ? { value } : { error: new SchemaMismatch(error.issues) };
-  };
+/** Returns a part of a request as its schema reads it. */
+export function validate(
+  schema: z.ZodType,
+  data: unknown,
+  part?: string,
+): { readonly value: unknown } | { readonly error: SchemaMismatch } {
+  // Fastify passes null for a missing body.
+  const { data: value, error } = schema.safeParse(data ?? undefined, { error: validationMessages });
+  return error === undefined ? { value } : { error: new SchemaMismatch(error.issues, part) };
+}
 
 const noFields = z.strictObject({}).nullish();
 
@@ -30,10 +33,10 @@ const noFields = z.strictObject({}).nullish();
  * Refuses a body or query for which the operation has no schema. Otherwise an action would ignore a field such as
  * `dryRun`, and take effect. An empty object counts as no body.
  */
-export function refuseUndeclaredInput(operation: Operation, request: FastifyRequest): void {
+export function refuseUndeclaredInput(operation: Operation, request: ApiRequest): void {
   for (const part of ["body", "query"] as const) {
     if (operation[part] !== undefined) continue;
-    const { error } = noFields.safeParse(request[part], { error: validationMessages });
-    if (error !== undefined) throw new SchemaMismatch(error.issues, part);
+    const result = validate(noFields, request[part], part);
+    if ("error" in result) throw result.error;
   }
 }

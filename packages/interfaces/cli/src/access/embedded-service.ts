@@ -5,20 +5,21 @@
 import { realWorld, systemClock, systemRandom } from "@trunkline/adapters";
 import { createClient } from "@trunkline/api";
 import type { Client } from "@trunkline/api";
-import { LiveConfig, createLogger, readConfig } from "@trunkline/config";
+import { LiveConfig, readConfig } from "@trunkline/config";
 import type { ServiceConfig } from "@trunkline/config";
-import { pausedGuests } from "@trunkline/controller";
+import { Service, pausedGuests } from "@trunkline/controller";
 import { noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import type { ServiceLog, Store } from "@trunkline/ports";
-import { injectTransport, mintCredential } from "@trunkline/server";
+import { directTransport, mintCredential } from "@trunkline/server";
 import { hasManagerFile, inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { linesOf } from "../output/lines.ts";
 import { note } from "../output/print.ts";
 import { reportText } from "../output/text.ts";
-import { assemble } from "./assemble.ts";
+import { version } from "../version.ts";
+import { dispatcherOptionsOf, serviceOptionsOf } from "./assemble-service.ts";
 import { openStateStore, withoutWrites } from "./state-store.ts";
 import { userName } from "./user-name.ts";
 
@@ -52,24 +53,29 @@ export async function embedService(
   const world = realWorld(inventory, stateFolder(options));
   const config = await closingOnError(opened, async () => await commandConfig(opened));
   let isStarting = true;
-  const { service, app } = await assemble({
-    world,
-    store: acts ? opened : withoutWrites(opened),
+  const parts = { world, store: acts ? opened : withoutWrites(opened), config };
+  const service = new Service({
+    ...serviceOptionsOf(parts),
     as: "command",
-    config,
-    logger: createLogger({ clock: systemClock, level: "fatal" }),
     log: logWhile(() => isStarting),
-    memoryCredentials: [pass.record],
-    readiness: () => ({ isReady: true, why: "" }),
     onReport: (report) => {
       if (!isStarting) return;
       const [headline = "", ...details] = linesOf(reportText(report));
       note([`finished an interrupted migration: ${headline}`, details]);
     },
   });
+  const transport = directTransport(
+    {
+      ...dispatcherOptionsOf(service, parts),
+      logger: { warn: () => undefined, error: () => undefined },
+      about: { version, isSimulated: false },
+      readiness: () => ({ isReady: true, why: "" }),
+    },
+    pass.record,
+  );
   const close = async (): Promise<void> => {
     await service.stop(AbortSignal.abort());
-    await app.close();
+    transport.close();
     await world.close();
     await opened.close();
   };
@@ -82,7 +88,7 @@ export async function embedService(
     throw error;
   }
   isStarting = false;
-  return { client: createClient({ transport: injectTransport(app), token: pass.secret }), close };
+  return { client: createClient({ transport }), close };
 }
 
 /** Applies the stored settings, except those that turn automation on: no command may claim that something acts for it. */

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { writeOwn } from "@trunkline/config";
 import { startTimeOf } from "@trunkline/store";
-import type { AssembleOptions } from "../access/assemble.ts";
+import type { AssembleOptions } from "./assemble.ts";
 import { announcementFile, localTokenFile } from "../access/running-service.ts";
 import type { Announcement } from "../access/running-service.ts";
 

@@ -12,8 +12,8 @@ import type { PostgresStore } from "@trunkline/store";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { LeaderWatch, reachOf, waitForLead } from "@trunkline/election";
-import { assemble } from "../access/assemble.ts";
-import type { AssembleOptions } from "../access/assemble.ts";
+import { assemble } from "./assemble.ts";
+import type { AssembleOptions } from "./assemble.ts";
 import { withoutWrites } from "../access/state-store.ts";
 
 const limits = {
@@ -57,7 +57,6 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
   const { service, app } = await assemble({
     world,
     store: withoutWrites(reader),
-    as: "service",
     config: { ...config, observe: { ...config.observe, intervalMs: limits.followObserveMs } },
     logger,
     memoryCredentials: options.memoryCredentials,

@@ -20,7 +20,7 @@ import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { reachOf, unfitToLead } from "@trunkline/election";
-import { assemble } from "../access/assemble.ts";
+import { assemble } from "./assemble.ts";
 import { announced } from "../access/running-service.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { inventoryOrNone, journalPath, stateFolder, defaultFolder } from "../context.ts";
@@ -145,7 +145,6 @@ async function run(serving: Serving): Promise<void> {
     takesOver,
     collector,
     store,
-    as: "service",
     isSimulated: options.simulated === true,
     config,
     logger,

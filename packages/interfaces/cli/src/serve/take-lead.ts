@@ -14,7 +14,7 @@ import type { MintedCredential } from "@trunkline/server";
 import type { PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import type { AssembleOptions } from "../access/assemble.ts";
+import type { AssembleOptions } from "./assemble.ts";
 import { databaseOf, rememberDatabase } from "../access/state-store.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";

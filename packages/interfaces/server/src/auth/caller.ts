@@ -26,7 +26,7 @@ export interface Identity {
 export type Authenticator = (request: FastifyRequest) => Promise<Identity>;
 
 /**
- * @param memoryCredentials credentials that are never stored, for programs that embed the server.
+ * @param memoryCredentials credentials that are never stored, for commands on this machine.
  * @param peers keys of other controllers, which forward requests of their callers.
  */
 export function authenticator(

@@ -3,6 +3,7 @@
  * streams and consoles.
  */
 import type { FastifyReply } from "fastify";
+import { assert } from "@trunkline/model";
 import type { Role } from "@trunkline/model";
 import type { HandlerContext } from "../call.ts";
 import { cookieName } from "./caller.ts";
@@ -23,7 +24,8 @@ export class Logins {
     this.#cookie = { path: "/", httpOnly: true, sameSite: "strict", secure: context.isSecure };
   }
 
-  async begin(reply: FastifyReply, actor: string, role: Role, livesMs: number): Promise<Caller> {
+  async begin(reply: FastifyReply | undefined, actor: string, role: Role, livesMs: number): Promise<Caller> {
+    assert(reply !== undefined, "only a web server is asked for a login");
     const { clock, random, store } = this.#context;
     await this.#removeExpired();
     const { secret, record } = mintCredential({ kind: "login", actor, role, livesMs }, clock, random);
@@ -34,8 +36,8 @@ export class Logins {
     return record;
   }
 
-  forget(reply: FastifyReply): void {
-    void reply.clearCookie(cookieName, this.#cookie);
+  forget(reply: FastifyReply | undefined): void {
+    void reply?.clearCookie(cookieName, this.#cookie);
   }
 
   /** Also ends tokens. */

@@ -1,13 +1,13 @@
-import type { FastifyRequest } from "fastify";
 import { isInScope, scopeOf } from "@trunkline/api";
 import type { Operation, OperationId } from "@trunkline/api";
 import { TrunklineError, commandLine, mayAct } from "@trunkline/model";
 import type { Scope } from "@trunkline/model";
+import type { ApiRequest } from "../call.ts";
 import type { Identity } from "./caller.ts";
 import type { Caller } from "./credentials.ts";
 
 export function refusalFor(
-  request: FastifyRequest,
+  request: ApiRequest,
   { caller, failure }: Identity,
   [id, operation]: readonly [OperationId, Operation],
 ): unknown {
@@ -24,7 +24,7 @@ export function refusalFor(
 
 /** @throws auth.missing, auth.forbidden, auth.cross-site. */
 function refuseWithoutRight(
-  request: FastifyRequest,
+  request: ApiRequest,
   caller: Caller | null,
   [id, operation]: readonly [OperationId, Operation],
 ): void {
@@ -58,7 +58,7 @@ export function missingScope(actor: string, scopes: readonly Scope[], needed: Sc
  * Metadata). Older browsers send at least Origin (RFC 6454), which must name the requested host.
  * @throws auth.cross-site, also without these headers, because browsers always send them.
  */
-function refuseOtherSites(request: FastifyRequest): void {
+function refuseOtherSites(request: ApiRequest): void {
   if (originOf(request) !== "own")
     throw new TrunklineError(
       "auth.cross-site",
@@ -70,12 +70,12 @@ function refuseOtherSites(request: FastifyRequest): void {
  * Refuses a login request that a browser sends for another site. Scripts may log in without the headers of browsers.
  * @throws auth.cross-site
  */
-function refuseNamedOtherSites(request: FastifyRequest): void {
+function refuseNamedOtherSites(request: ApiRequest): void {
   if (originOf(request) === "other")
     throw new TrunklineError("auth.cross-site", "a page of another site sent a login request");
 }
 
-function originOf({ headers, protocol }: FastifyRequest): "own" | "other" | "unsaid" {
+function originOf({ headers, protocol }: ApiRequest): "own" | "other" | "unsaid" {
   const site = headers["sec-fetch-site"];
   if (site !== undefined) return site === "same-origin" ? "own" : "other";
   if (headers.origin === undefined) return "unsaid";

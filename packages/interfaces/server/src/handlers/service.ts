@@ -1,4 +1,4 @@
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, assert } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { changesOf } from "../changed-values.ts";
 import { findEvents } from "../find-events.ts";
@@ -37,12 +37,16 @@ export function serviceHandlers(context: HandlerContext): HandlersOf<"service" |
       }
       throw new TrunklineError("setting.fixed", "this controller was started without changeable settings");
     },
-    "service.metrics": async ({ reply }) => {
+    "service.metrics": async ({ setHeaders }) => {
+      assert(metrics !== undefined, "only a web server is asked for metrics");
       const body = await metrics.text({ eventClients: hub.size });
-      void reply.type(metrics.contentType);
+      setHeaders({ "content-type": metrics.contentType });
       return { status: 200, body };
     },
-    "service.document": async () => ({ status: 200, body: document() }),
+    "service.document": async () => {
+      assert(document !== undefined, "only a web server is asked for its OpenAPI document");
+      return { status: 200, body: document() };
+    },
     "events.list": async ({ query: { limit, cursor, ...filter } }) => {
       if (Object.keys(filter).length > 0) {
         const before = cursor === undefined ? undefined : placeOf(cursor, eventCursor)[1];
@@ -58,11 +62,11 @@ export function serviceHandlers(context: HandlerContext): HandlersOf<"service" |
       const nextCursor = start >= oldest && oldest > 0 ? cursorOf(["event", start + 1]) : null;
       return { status: 200, body: { items, nextCursor } };
     },
-    "events.follow": async ({ query, caller, lastEventId, reply }) => {
+    "events.follow": async ({ query, caller, lastEventId, setHeaders }) => {
       const after = lastEventId === undefined || lastEventId === "" ? query.after : sequenceOf(lastEventId);
       const body = hub.follow(caller, after);
       // Keeps proxies from buffering the events.
-      void reply.headers({
+      setHeaders({
         "content-type": "text/event-stream",
         "cache-control": "no-cache",
         "x-accel-buffering": "no",

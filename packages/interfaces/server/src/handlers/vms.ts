@@ -63,10 +63,9 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
       note({ changes: [{ what: "autostart", before: null, after: enabled ? "on" : "off" }] });
       return { status: 204, body: null };
     },
-    "vms.console": async ({ params, query, caller, reply }) => ({
+    "vms.console": async ({ params, query, caller, requestId }) => ({
       status: 101,
-      serve: async (socket) =>
-        await consoles.serve(socket, { vm: params.id, kind: query.kind, caller, requestId: reply.request.id }),
+      serve: async (socket) => await consoles.serve(socket, { vm: params.id, kind: query.kind, caller, requestId }),
     }),
   };
 }

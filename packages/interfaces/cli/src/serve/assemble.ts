@@ -1,31 +1,25 @@
-/**
- * Assembles a controller from world, store, service and HTTP interface, for `trunkline serve` and for embedded
- * controllers.
- */
+/** Assembles a controller from world, store, service and HTTP interface. */
 import { fileURLToPath } from "node:url";
 import { liveAlarmSenders, openIdLogin } from "@trunkline/adapters";
-import { configInForce, serviceLogOf } from "@trunkline/config";
+import { serviceLogOf } from "@trunkline/config";
 import type { LiveConfig, Logger, ServiceConfig } from "@trunkline/config";
 import { measuredJournal, measuredWorld, Service, ServiceMetrics } from "@trunkline/controller";
 import type { Collector, ServiceOptions } from "@trunkline/controller";
-import type { MoveReport } from "@trunkline/model";
 import { storeWith } from "@trunkline/ports";
-import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { Store, World } from "@trunkline/ports";
 import { buildServer } from "@trunkline/server";
-import type { HttpLimits, Readiness, ServerOptions } from "@trunkline/server";
+import type { Readiness, ServerOptions } from "@trunkline/server";
 import { pagesFolder } from "@trunkline/web";
+import { dispatcherOptionsOf, serviceOptionsOf } from "../access/assemble-service.ts";
 import { version } from "../version.ts";
 
 export interface AssembleOptions {
   readonly world: World;
   readonly store: Store;
-  readonly as: "service" | "command";
   readonly isSimulated?: boolean;
   readonly config: ServiceConfig;
   readonly settings?: LiveConfig;
   readonly logger: Logger;
-  /** Log for messages of the service itself. Default: `logger`. */
-  readonly log?: ServiceLog;
   readonly memoryCredentials: NonNullable<ServerOptions["memoryCredentials"]>;
   readonly tls?: ServerOptions["tls"];
   /** Set while another controller leads. This controller then forwards requests and starts no actions. */
@@ -38,7 +32,6 @@ export interface AssembleOptions {
   readonly storiesOf?: (service: Service) => ServerOptions["stories"];
   readonly readiness: () => Readiness;
   readonly storeProblem?: ServiceOptions["storeProblem"];
-  readonly onReport?: (report: MoveReport) => void;
 }
 
 export interface Controller {
@@ -47,48 +40,27 @@ export interface Controller {
 }
 
 export async function assemble(options: AssembleOptions): Promise<Controller> {
-  const { config, settings, logger, memoryCredentials, tls, trials, readiness, onReport, following, peers } = options;
-  const metrics = new ServiceMetrics({ version, ofProcess: options.as === "service" });
+  const { config, settings, logger, memoryCredentials, tls, trials, readiness, following, peers } = options;
+  const metrics = new ServiceMetrics({ version, ofProcess: true });
   const world = measuredWorld(options.world, metrics);
   const store = storeWith(options.store, {
     journal: measuredJournal(options.store.journal, world.clock, metrics),
   });
+  const parts = { world, store, config, settings };
   const service = new Service({
-    world,
-    store,
-    as: options.as,
-    observeIntervalMs: config.observe.intervalMs,
-    observeLimits: { questionMs: config.observe.questionMs, hostsAskedAtOnce: config.observe.hostsAskedAtOnce },
-    maxMoves: config.admission.maxMoves,
+    ...serviceOptionsOf(parts),
+    as: "service",
     takesOver: options.takesOver === true,
     collector: options.collector,
-    balance: settings?.balance ?? config.balance,
-    migration: settings?.migration ?? config.migration,
-    power: settings?.power ?? config.power,
-    failover: settings?.failover ?? config.failover,
-    network: settings?.network ?? config.network,
-    storage: settings?.storage ?? config.storage,
-    pools: settings?.pools ?? config.pools,
-    updates: settings?.updates ?? config.updates,
-    retention: config.retention,
-    alarms: options.as === "service" && following === undefined ? alarmsOf(options, world) : undefined,
+    alarms: following === undefined ? alarmsOf(options, world) : undefined,
     storeProblem: options.storeProblem,
-    hasSharedStore: config.store !== undefined,
     onHostUpdated: (host) => metrics.hostUpdated(host),
-
-    log: options.log ?? serviceLogOf(logger),
-    onReport: (report) => {
-      metrics.moveReported(report);
-      onReport?.(report);
-    },
+    log: serviceLogOf(logger),
+    onReport: (report) => metrics.moveReported(report),
   });
   const app = await buildServer({
-    plane: service,
-    store,
-    clock: world.clock,
-    random: world.random,
+    ...dispatcherOptionsOf(service, parts),
     logger,
-    limits: httpLimitsOf(config),
     metrics: {
       contentType: metrics.contentType,
       text: async ({ eventClients }) => {
@@ -106,23 +78,15 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
       },
     },
     about: aboutOf(options),
-    configuration: configInForce(config),
-    settings,
-    mailInFile: config.alarms.mail,
     readiness,
-    ...(options.as === "service"
-      ? {
-          pages: fileURLToPath(pagesFolder),
-          ...openIdLogin(config, world.clock),
-          trustedProxies: config.http.trustedProxies,
-          ...(following === undefined ? {} : { following }),
-        }
-      : {}),
+    pages: fileURLToPath(pagesFolder),
+    ...openIdLogin(config, world.clock),
+    trustedProxies: config.http.trustedProxies,
+    following,
     peers,
     tls,
     trials,
     stories: options.storiesOf?.(service),
-    subscribeProgress: (listener) => service.moveEvents.progress.listen(listener),
     memoryCredentials,
     onAnswered: (answered) => metrics.requestAnswered(answered),
   });
@@ -163,9 +127,3 @@ function aboutOf({ isSimulated = false, following, peers }: AssembleOptions): Se
     },
   };
 }
-
-const httpLimitsOf = ({ http, login, retention }: ServiceConfig): HttpLimits => ({
-  ...http,
-  loginHours: login.hours,
-  answersHours: retention.answersHours,
-});
