@@ -86,6 +86,17 @@ it.each(["zstd", "relay"])(
   },
 );
 
+it("a first migration finds a slow link behind fast cards, and compresses for it", async () => {
+  const { source, target } = await places();
+  await lab.limitLink(source, "eno2", 100e6);
+  onTestFinished(async () => await lab.limitLink(source, "eno2", undefined));
+  const before = await content();
+  const { outcome, predicted, measured } = await migrate("app1", target, "--state", join(folder, "fresh"));
+  expect([outcome, predicted?.transport?.kind, await content()]).toEqual(["completed", "relay", before]);
+  expect(Number(/(\d+) Mbit\/s \(measured\)/.exec(predicted?.basis ?? "")?.[1]) / 96).toBeCloseTo(1, 0);
+  expect(measured?.savedByCompressionMs).toBeGreaterThan(0);
+});
+
 it("compresses inside TLS", async () => {
   const before = await content();
   const { outcome, evidence, measured } = await migrate("app1", (await places()).target, ...zstd, "--tls", "required");

@@ -93,18 +93,21 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
   });
 
   test.for([
-    ["refused after the target has started QEMU", false],
-    ["completed if the port has it", true],
-  ] as const)("a migration with a VLAN that only listening finds is %s", async ([, portHasVlan]) => {
+    ["refused after the target has started QEMU", false, []],
+    ["refused during a long copy", false, ["--rate", "30M"]],
+    ["completed if the port has it", true, []],
+  ] as const)("a migration with a VLAN that only listening finds is %s", async ([, portHasVlan, slowly]) => {
     const plain = { firewall: "none", spanningTree: "nowhere", hasSecondMac: false, mtu: 1500, portMtu: 1500 } as const;
     configure({ ...plain, hasTag: true, portHasVlan });
     const logOf = (host: string): string => on(host, "cat /var/log/libvirt/qemu/app1.log 2>/dev/null || true");
     const [sourceLog, targetLog] = [logOf(source), logOf(target)];
     const state = mkdtempSync(join(folder, "state-"));
-    const words = ["migrate", "app1", "--to", target, "--json", "--lab", name, "--state", state];
+    const words = ["migrate", "app1", "--to", target, ...slowly, "--json", "--lab", name, "--state", state];
     const { outcome, runsOn, checks } = (await new RunningCommand(words).ended).json as MoveReport;
     expect(logOf(target).slice(targetLog.length)).toContain("starting up");
-    expect(logOf(source).slice(sourceLog.length).includes("initiating migration")).toBe(portHasVlan);
+    expect(logOf(source).slice(sourceLog.length).includes("initiating migration")).toBe(
+      portHasVlan || slowly.length > 0,
+    );
     if (portHasVlan) [source, target] = [target, source];
     expect({ outcome, runsOn }).toEqual({ outcome: portHasVlan ? "completed" : "refused", runsOn: source });
     expect(checks.find(({ rule }) => rule === "guest-vlan")?.severity).toBe(portHasVlan ? "pass" : "block");

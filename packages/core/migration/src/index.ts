@@ -72,6 +72,7 @@ export * from "./network/plan-links.ts";
 export * from "./predict/accuracy.ts";
 export * from "./predict/choose-transfer.ts";
 export * from "./predict/choose-transport.ts";
+export * from "./predict/copy-corrector.ts";
 export * from "./predict/copy-curve.ts";
 export * from "./predict/copy-trace.ts";
 export * from "./predict/dirty-curve.ts";

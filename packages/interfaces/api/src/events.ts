@@ -25,13 +25,19 @@ export const loggedEventSchema = z
 
 export const streamPosition = z.object({ sequence: z.number() });
 
-export const progressMessage = z.object({ move: moveIdText, progress: progressSchema });
+export const progressMessage = z.object({
+  move: moveIdText,
+  progress: progressSchema,
+  predictedMs: z.number().optional(),
+});
 
 export type MoveProgress = z.output<typeof progressSchema>;
 
 export interface ProgressMessage {
   readonly move: MoveId;
   readonly progress: Readonly<MoveProgress>;
+  /** Duration of the whole migration, corrected from its running copy. */
+  readonly predictedMs?: number | undefined;
 }
 
 export const eventListQuery = z.strictObject({

@@ -19,7 +19,7 @@ async function resultOf(isDirect: boolean, role: Role, call: (client: Client) =>
     error instanceof TrunklineError ? [error.code, error.message] : error,
   );
   const audit = await createClient({ transport: service.direct("admin") }).call("audit.list", {}, options);
-  return { answer, audit: audit.items.map((entry) => ({ ...entry, at: "", requestId: "" })) };
+  return { answer, audit: audit.items.map((entry) => ({ ...entry, at: "", requestId: "", hash: "" })) };
 }
 
 const autostart = (input: object) => async (client: Client) =>

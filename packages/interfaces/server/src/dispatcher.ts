@@ -5,6 +5,7 @@ import type { VmObservation } from "@trunkline/model";
 import { actionEventOf } from "./action-event.ts";
 import { auditEntryOf } from "./audit-trail.ts";
 import type { AuditedRequest } from "./audit-trail.ts";
+import type { Caller } from "./auth/credentials.ts";
 import type { ApiRequest, Call, HandlerContext, Handlers } from "./call.ts";
 import { Consoles } from "./consoles.ts";
 import { EventHub } from "./events/event-hub.ts";
@@ -70,7 +71,7 @@ export class Dispatcher {
   async perform(
     id: OperationId,
     request: ApiRequest,
-    call: Omit<Call<OperationId>, "params" | "query" | "body" | "lastEventId" | "requestId">,
+    call: Pick<Call<OperationId>, "signal" | "setHeaders" | "reply" | "note"> & { readonly caller: Caller | null },
   ): Promise<Answer> {
     const { plane, clock } = this.#options;
     const missing = id === "vms.power" || id === "vms.start-plan" ? await plane.failover.missingVms() : [];

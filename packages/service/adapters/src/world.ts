@@ -28,7 +28,9 @@ import type { HostAccess } from "./power/power-controls.ts";
 import { echoProbe } from "./probe/echo-probe.ts";
 import { vantagePointsOf } from "./probe/vantage-points.ts";
 import { physicalSwitches } from "./physical-switch/physical-switches.ts";
+import { ProgramSessions } from "./host-programs/program-sessions.ts";
 import { Relay } from "./relay/relay.ts";
+import { testPath } from "./relay/test-path.ts";
 import type { HostShell } from "./shell/host-shell.ts";
 import { shellSoftware } from "./software/shell-software.ts";
 import { DeclaredShells } from "./ssh/declared-shells.ts";
@@ -45,6 +47,7 @@ import { ownMachine } from "./system/own-machine.ts";
 import { systemClock } from "./system/system-clock.ts";
 import { machineIdOf } from "./system/machine-id.ts";
 import { systemRandom } from "./system/system-random.ts";
+import { noShell } from "@trunkline/ports";
 
 export function realWorld(declared: Inventory, stateFolder?: string): World {
   const accounts = stateFolder === undefined ? undefined : new PowerAccounts(stateFolder);
@@ -118,9 +121,10 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   const shellOf = (name: HostName): HostShell | undefined => shellFor(find(name));
   const prefixOf = ({ name, shell, uri }: InventoryHost): readonly string[] | undefined =>
     shell === undefined ? ssh.of({ name, uri })?.prefix : shells.prefixOf(name, shell);
+  const sessions = new ProgramSessions();
   const programHost = (name: HostName): ProgramHost | undefined => {
     const prefix = prefixOf(find(name));
-    return prefix && { name, prefix };
+    return prefix && { name, prefix, sessions };
   };
   const startRelay = (source: HostName, target: HostName, options: TransferOptions): Relay | undefined => {
     const [from, to] = [programHost(source), programHost(target)];
@@ -204,6 +208,11 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
         relay: () => startRelay(source, target, options),
         guard: () => startGuard(source, options.vmName),
       }),
+    testPath: async (source, target, order, signal) => {
+      const [from, to] = [programHost(source), programHost(target)];
+      if (from === undefined || to === undefined) throw new TrunklineError("host.failed", noShell);
+      return await testPath(from, to, order, signal);
+    },
     guardLack: async (source, vmName, signal) =>
       await onHost(source, signal, async ({ connection }) => {
         const guard = startGuard(source, vmName);
@@ -261,6 +270,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       return await hostNeighbours(name, prefixOf(find(name)), ports, listenMs, signal);
     },
     close: async () => {
+      sessions.close();
       physical?.close();
       await Promise.all(
         [...hypervisors.values()].map(async (hypervisor) => {

@@ -186,6 +186,8 @@ export interface MigrationNetworkFacts {
   readonly rateBps?: number;
   /** Whether the firewall lets connections through to the first of libvirt's migration ports. Absent: not tested. */
   readonly isPortOpen?: Known<boolean>;
+  /** An open migration port that libvirt would use last. */
+  readonly sparePort?: number;
   readonly closedPorts?: ClosedPorts;
   /** True if the tested port is from libvirt's default range, because the target's qemu.conf cannot be read. */
   readonly arePortsAssumed?: boolean;

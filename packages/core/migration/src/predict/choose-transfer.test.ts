@@ -35,7 +35,7 @@ const chosen = (
   const sourceHost = known(host({ hypervisorVersion: { major: 11, minor: 0, patch: 0 } }));
   const facts = factsOf({ sourceHost, stream: { mayPostCopy, isEncrypted: false, isSingleConnection: true } });
   const options = { ...spec, transport: "plain" } as const;
-  const transport = chooseTransport({ options, facts, input, onPath: [], fromSource: [], idle: [] });
+  const transport = chooseTransport({ options, facts, input, onPath: [], idle: [] });
   return chooseTransfer({ mode, ...spec, transport }, "vm1", input);
 };
 

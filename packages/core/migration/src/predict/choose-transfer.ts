@@ -2,8 +2,16 @@
  * Chooses the simplest way to copy memory that is expected to end, and gives the reason. If there is none, the move
  * is blocked and the alternatives are listed, unless the operator requested this mode.
  */
-import type { CheckResult, MoveMode, MoveOptions, PostCopyPolicy, Prediction, TransferPlan } from "@trunkline/model";
-import { withHiddenRate } from "./dirty-samples.ts";
+import type {
+  CheckResult,
+  DirtySample,
+  MoveMode,
+  MoveOptions,
+  PostCopyPolicy,
+  Prediction,
+  TransferPlan,
+} from "@trunkline/model";
+import { withHiddenRate, withWorstLong } from "./dirty-samples.ts";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
 import type { ChosenTransport } from "./choose-transport.ts";
 import { predict } from "./predict.ts";
@@ -124,6 +132,10 @@ export function chooseTransfer(
   }
   return judged(choices["auto-converge"], "block", `${doesNotEnd}, even if the guest is slowed down`, remedies("auto"));
 }
+
+/** True if throttling ends the copy of the worst guest that could be behind the samples. */
+export const endsWithThrottling = (input: PredictionInput, dirtied: readonly DirtySample[]): boolean =>
+  predict({ ...input, dirtied: withWorstLong(dirtied), downtimeRises: true, autoConverge: fallbackThrottle }).converges;
 
 const tooLate = ({ totalMs }: Prediction, deadlineMs: number): string =>
   `the copy finishes, but only after ${Math.ceil(totalMs / 1000)} s, and the deadline is ${Math.round(deadlineMs / 1000)} s`;

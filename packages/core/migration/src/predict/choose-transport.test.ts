@@ -3,7 +3,7 @@ import type { HostFacts } from "@trunkline/model";
 import { facts, host } from "../checks/facts.fixture.ts";
 import type { MoveFacts } from "../checks/facts.ts";
 import { chooseTransfer } from "./choose-transfer.ts";
-import { chooseTransport } from "./choose-transport.ts";
+import { chooseTransport, needsPathTest } from "./choose-transport.ts";
 import type { ChosenTransport, TransportQuestion } from "./choose-transport.ts";
 import { paceOf } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
@@ -31,16 +31,16 @@ interface Changes extends Partial<Omit<TransportQuestion, "facts" | "input">> {
   readonly input?: Partial<PredictionInput>;
 }
 
-const chosen = (changes: Changes = {}): ChosenTransport =>
-  chooseTransport({
-    options: {},
-    onPath: [],
-    fromSource: [],
-    idle: idle(16),
-    ...changes,
-    facts: facts({ sourceHost: hostWith(11, 11), targetHost: hostWith(11, 11), stream, ...changes.facts }),
-    input: { ...guest, ...changes.input },
-  });
+const chosen = (changes: Changes = {}): ChosenTransport => chooseTransport(questionOf(changes));
+
+const questionOf = (changes: Changes): TransportQuestion => ({
+  options: {},
+  onPath: [],
+  idle: idle(16),
+  ...changes,
+  facts: facts({ sourceHost: hostWith(11, 11), targetHost: hostWith(11, 11), stream, ...changes.facts }),
+  input: { ...guest, ...changes.input },
+});
 
 /** A finished migration whose first round sent this much memory in this time. */
 const moved = (memoryMiB: number, seconds: number, ratio?: number, connections = 1): FinishedMove => ({
@@ -77,7 +77,8 @@ describe("compression", () => {
     [{ input: { rateBps: 10e9 } }, "compression is not faster than this link"],
     [{ input: { memoryInUseBytes: 64 * MiB } }, "too short"],
     [{ input: { history: [moved(4096, 34, 1.02)] } }, "hardly compressed"],
-    [{ fromSource: [moved(4096, 200, 3, 4)] }, "compression is not faster than this link"],
+    [{ test: { bps: 1e9, bottleneck: "path", compressionBps: 4e7 } }, "compression is not faster than this link"],
+    [{ test: { bps: 1e9, bottleneck: "hosts", compressionBps: 4e9 } }, "the processors limit the copy"],
     [{ facts: { sourceHost: hostWith(11, 10) }, relayProblem: "no python3" }, "safe only without"],
     [{ facts: { sourceHost: hostWith(11, 10) }, input: { rateBps: 25e9 } }, "safe only without"],
     [{ facts: { stream: { ...stream, mayPostCopy: true } } }, "post-copy needs a single connection"],
@@ -91,13 +92,13 @@ describe("compression", () => {
     const small = moved(20, 1, 1.01);
     expect(chosen({ options: { transport: "zstd" }, input: { history: [small] } }).compression).toMatchObject({
       ratio: 2,
-      isLearned: false,
+      source: "assumed",
     });
     const { compression } = chosen({
       options: { transport: "zstd" },
       input: { history: [small, moved(4096, 10, 3.5)] },
     });
-    expect(compression).toMatchObject({ ratio: expect.closeTo(3.5), isLearned: true });
+    expect(compression).toMatchObject({ ratio: expect.closeTo(3.5), source: "as in its last migration" });
   });
 
   it("uses a link rate that an uncompressed copy has shown, but not one that a compressed copy has shown", () => {
@@ -114,7 +115,7 @@ describe("compression", () => {
   it("shortens the prediction only as far as the processors allow, but always saves bytes", () => {
     const plain = predict(guest);
     const [fast, slow] = [100e9, 1e9].map((bps) =>
-      predict({ ...guest, compression: { ratio: 4, isLearned: true, bps } }),
+      predict({ ...guest, compression: { ratio: 4, source: "measured", bps } }),
     );
     expect((fast?.totalMs ?? 0) / plain.totalMs).toBeCloseTo(0.27, 1);
     expect((slow?.totalMs ?? 0) / plain.totalMs).toBeCloseTo(1, 1);
@@ -153,7 +154,7 @@ describe("a relay", () => {
     ["too few idle", { idle: idle(0.3) }],
     ["already waits", { idle: idle(16, "db") }],
     ["unknown", { idle: idle(undefined) }],
-    ["too short", { input: { memoryInUseBytes: 400 * MiB } }],
+    ["too short", { input: { memoryInUseBytes: 200 * MiB } }],
     ["not faster", { input: { rateBps: 10e9 } }],
     ["hardly compressed", { input: { history: [moved(4096, 34, 1.02)] } }],
     ["delay the guest's writes", { input: { rateBps: 50e6, disks: { ...disks, boundBps: 50e6 } } }],
@@ -162,10 +163,11 @@ describe("a relay", () => {
     expect(older({ ...changes, options: { transport: "relay" } }).kind).toBe("relay");
   });
 
-  it("is not chosen after a fast copy that stayed below the capacity of its link", () => {
-    const pace = paceOf([moved(4096, 22), moved(4096, 22)]);
-    const kinds = [undefined, 10e9, 1.6e9].map((rateBps) => older({ input: { rateBps, pace } }).kind);
-    expect(kinds).toEqual(["plain", "plain", "relay"]);
+  it("is chosen by the tested rate of the path and speed of the source, whatever the cards and earlier copies say", () => {
+    const pace = paceOf([moved(4096, 8), moved(4096, 8)]);
+    const kindAt = (bps: number, compressionBps: number): string =>
+      older({ input: { rateBps: 25e9, pace, testedBps: bps }, test: { bps, bottleneck: "path", compressionBps } }).kind;
+    expect([kindAt(250e6, 1e9), kindAt(1e9, 1e9), kindAt(2e9, 4e9)]).toEqual(["relay", "plain", "relay"]);
   });
 
   it("gives QEMU one ordinary connection, and only the downtime that its buffers leave", () => {
@@ -250,4 +252,14 @@ it.each([5, 81, 300])("an empty guest of 64 GiB that took %i s teaches no rate",
 it("the scan of empty memory takes time", () => {
   const { ranges } = predict({ ...guest, memoryMiB: 65_536, memoryInUseBytes: 40 * MiB });
   expect(ranges?.totalMs.high).toBeGreaterThan(81_000);
+});
+
+it.each<readonly [string, boolean, Changes]>([
+  ["fast cards", true, { input: { rateBps: 25e9 } }],
+  ["a slow copy", true, { onPath: [moved(1024, 34), moved(4096, 8)] }],
+  ["a fast copy", false, { onPath: [moved(4096, 8), moved(1024, 34)] }],
+  ["a low limit", false, { input: { rateBps: 100e6 } }],
+  ["a requested transport", false, { options: { transport: "plain" } }],
+])("with %s, a test of the path is needed: %s", (_, isNeeded, changes) => {
+  expect(needsPathTest(questionOf(changes))).toBe(isNeeded);
 });

@@ -8,17 +8,11 @@ import type { MoveOptions, Transport, TransportChoice, Version } from "@trunklin
 import type { MoveFacts } from "../checks/facts.ts";
 import { knownProblems } from "../checks/version-checks.ts";
 import { limits } from "../limits.ts";
-import {
-  compressionRatioOf,
-  compressionSpeedOf,
-  leastConnectionBps,
-  leastGain,
-  oneConnectionOf,
-} from "./learn-transport.ts";
+import { compressionRatioOf, leastGain, oneConnectionOf, wasFast } from "./learn-transport.ts";
 import { assumedPace } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 import { connectionsNeeded, connectionsWithinRate, knownRateBps, predict } from "./predict.ts";
-import type { PredictionInput } from "./predict.ts";
+import type { Compression, PredictionInput } from "./predict.ts";
 import { relayBufferMs } from "./relayed-copy.ts";
 
 export interface IdleProcessors {
@@ -29,13 +23,22 @@ export interface IdleProcessors {
   readonly starvedVm?: string | undefined;
 }
 
+/** The result of sending data from the source to the target for a moment. */
+export interface PathTest {
+  readonly bps: number;
+  /** `limit`: the rate limit of the migration. Only with `path` is `bps` the rate of the path. */
+  readonly bottleneck: "path" | "hosts" | "limit";
+  /** Memory that one thread of the source compresses. */
+  readonly compressionBps: number;
+}
+
 export interface TransportQuestion {
   readonly options: Pick<MoveOptions, "transport" | "connections" | "compress">;
   readonly facts: MoveFacts;
   readonly input: PredictionInput;
-  /** Finished migrations of any VM, newest first: between the two hosts, and away from the source. */
+  /** Finished migrations of any VM between the two hosts, newest first. */
   readonly onPath: readonly FinishedMove[];
-  readonly fromSource: readonly FinishedMove[];
+  readonly test?: PathTest | undefined;
   /** Both hosts. Empty: processors are no obstacle, which shows whether they need to be measured at all. */
   readonly idle: readonly IdleProcessors[];
   /** Why a host cannot run a relay. Absent: both can, or they were not asked yet. */
@@ -48,6 +51,14 @@ export interface ChosenTransport extends TransportChoice {
   readonly compression?: PredictionInput["compression"];
   /** True if the hosts do not support the requested transport. `reason` names the cause. */
   readonly isImpossible?: boolean;
+}
+
+/** False if no result of a test of the path could change the transport. */
+export function needsPathTest({ options, facts, input, onPath: [last] }: TransportQuestion): boolean {
+  const { transport = "auto", connections, compress } = options;
+  const isOpen = transport === "auto" && connections === undefined && compress !== true;
+  const isSurelySlow = (input.rateBps ?? Infinity) <= assumedThreadBps / 4;
+  return isOpen && facts.stream?.mayPostCopy !== true && !isSurelySlow && (last === undefined || !wasFast(last));
 }
 
 export function chooseTransport(question: TransportQuestion): ChosenTransport {
@@ -91,13 +102,13 @@ const plain = (connections: number, reason: string): ChosenTransport => ({
 });
 
 function requested(question: TransportQuestion, kind: Exclude<Transport, "plain" | "relay">): ChosenTransport {
-  const { options, facts, input, fromSource } = question;
+  const { options, facts, input } = question;
   const connections = options.connections ?? Math.max(2, connectionsNeeded(input));
   const obstacle = facts.stream?.mayPostCopy === true ? "post-copy needs a single connection" : whyNot(facts, kind);
   if (obstacle !== undefined) return { ...plain(1, obstacle), isImpossible: true };
   const chosen = { kind, connections, reason: "as requested" };
   if (kind !== "zstd") return chosen;
-  const bps = connections * compressionSpeedOf(fromSource, knownRateBps(input) ?? Infinity);
+  const bps = connections * threadBpsOf(question);
   return { ...chosen, compression: { ...compressionRatioOf(input.history), bps } };
 }
 
@@ -119,14 +130,23 @@ function withoutCompression({ facts, input, onPath, idle }: TransportQuestion): 
   return { kind: isZeroCopy ? "zero-copy" : "parallel", connections, reason };
 }
 
-function withCompression({ facts, input, fromSource, idle }: TransportQuestion): ChosenTransport | string {
-  const linkBps = knownRateBps(input);
-  if (linkBps === undefined) return "the rate of the link is not known yet";
+const threadBpsOf = ({ test }: TransportQuestion): number => test?.compressionBps ?? assumedThreadBps;
+
+/** Returns the rate of the link, or the reason why compression is no option. */
+function bottleneckOf({ input, test }: TransportQuestion): number | string {
+  if (test?.bottleneck === "hosts") return "the processors limit the copy, not the link";
+  return knownRateBps(input) ?? "the rate of the link is not known yet";
+}
+
+function withCompression(question: TransportQuestion): ChosenTransport | string {
+  const { facts, input, idle } = question;
+  const linkBps = bottleneckOf(question);
+  if (typeof linkBps === "string") return linkBps;
   const obstacle = whyNot(facts, "zstd");
   if (obstacle !== undefined) return obstacle;
   const learned = compressionRatioOf(input.history);
   if (learned.ratio < leastGain) return hardlyCompressed;
-  const threadBps = compressionSpeedOf(fromSource, linkBps);
+  const threadBps = threadBpsOf(question);
   const processors = processorsOf(idle, (linkBps * leastGain) / threadBps);
   if (typeof processors === "string") return processors;
   const busyThreads = (linkBps * learned.ratio) / threadBps;
@@ -153,13 +173,13 @@ function requestedRelay(question: TransportQuestion): ChosenTransport {
 function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenTransport | string {
   const { input, idle, hasRelayFailed = false } = question;
   if (hasRelayFailed) return "the VM's last migration failed with a relay";
-  if (knownRateBps(input) === undefined) return "the rate of the link is not known yet";
-  if (mayBeLimitedByHosts(input)) return "the processors may limit the copy, not the link";
+  const bottleneck = bottleneckOf(question);
+  if (typeof bottleneck === "string") return bottleneck;
   const [linkBps, compression] = [relayWireBps(input), relayCompressionOf(question)];
   if (compression.bps < linkBps * leastGain) return "compression is not faster than this link";
   if (compression.ratio < leastGain && input.disks === undefined) return hardlyCompressed;
   const otherMs = predict({ ...input, connections: other.connections, compression: other.compression }).totalMs;
-  if (otherMs - predict({ ...input, compression }).totalMs < leastRelaySavedMs) return tooShort;
+  if (otherMs - predict({ ...input, compression }).totalMs < leastSavedMs) return tooShort;
   const obstacle =
     whyNoRelay(question) ?? processorsOf(idle, Math.min(1, (linkBps * compression.ratio) / compression.bps));
   if (typeof obstacle === "string") return obstacle;
@@ -168,21 +188,13 @@ function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenT
   return { kind: "relay", connections: 1, reason: bottleneckText(linkBps), compression };
 }
 
-/** A fast copy that stays below the capacity of its link has probably waited for processors. A relay would need more of them. */
-function mayBeLimitedByHosts(input: PredictionInput): boolean {
-  const bps = relayWireBps(input);
-  return (
-    bps >= leastConnectionBps && bps * leastGain < Math.min(input.rateBps ?? Infinity, input.windowBps ?? Infinity)
-  );
-}
-
 const relayWireBps = (input: PredictionInput): number =>
   Math.min(knownRateBps(input) ?? assumedPace.rateBps, input.windowBps ?? Infinity);
 
-function relayCompressionOf({ input, fromSource }: TransportQuestion): NonNullable<ChosenTransport["compression"]> {
-  const linkBps = relayWireBps(input);
-  const relay = { bufferMs: relayBufferMs(linkBps), diskRatio: compressionRatioOf([]).ratio };
-  return { ...compressionRatioOf(input.history), bps: compressionSpeedOf(fromSource, linkBps, "relay"), relay };
+function relayCompressionOf(question: TransportQuestion): Compression {
+  const { input } = question;
+  const relay = { bufferMs: relayBufferMs(relayWireBps(input)), diskRatio: compressionRatioOf([]).ratio };
+  return { ...compressionRatioOf(input.history), bps: threadBpsOf(question), relay };
 }
 
 function whyNoRelay({ options, facts, input, relayProblem }: TransportQuestion): string | undefined {
@@ -263,9 +275,10 @@ const tooShort = "the copy is too short to gain from compression";
 const leastRelayedDiskBps = 67e6;
 /** The rest of the allowed downtime is for the last pages. */
 const mostBufferShare = 2 / 3;
-const leastSavedMs = 500;
-/** Starting and ending a relay takes about a second, and its gain can be half of the predicted one. */
-const leastRelaySavedMs = 2_500;
+/** Starting and ending a compressed copy takes up to this long. */
+const leastSavedMs = 1_000;
+/** Without a test: one thread of a slow host compresses about 150 MB/s with zstd at level 1 (bench transfer). */
+const assumedThreadBps = 1.2e9;
 const leastTrialMs = 2_000;
 /** Idle processors that round to two threads. */
 const leastIdleForTwo = 1.5;

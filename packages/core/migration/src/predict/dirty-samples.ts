@@ -13,6 +13,8 @@ import type { PredictionInput } from "./predict.ts";
 import { shareMs } from "./rate-shares.ts";
 
 export const firstSampleMs = 1_000;
+/** As long as the shortest round. */
+export const shortSampleMs = shareMs;
 
 /**
  * Duration of the second measurement: the writes within a second do not show the writes within a minute.

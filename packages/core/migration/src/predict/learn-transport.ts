@@ -1,18 +1,16 @@
-/** Learns from finished migrations how well a VM's memory compresses, and how fast hosts compress and send. */
+/** Learns from finished migrations how well a VM's memory compresses, and how fast hosts send. */
 import { assumedPace, lowestLimitOf, median, wasMostlyEmpty } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
+import type { Compression } from "./predict.ts";
 
 /** In smaller copies, the start of the threads and the guest's kernel decide the result. */
 const leastBytes = 64 * 1024 * 1024;
 const leastMs = 500;
 
-/**
- * Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1, and one thread handles about 150 MB/s
- * (bench transfer), or half of that if both hosts share two cores. The relay changes to faster levels if necessary.
- */
-const assumed = { ratio: 2, threadBps: { zstd: 1.2e9, relay: 2.4e9 } } as const;
+/** Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1 (bench transfer). */
+const assumedRatio = 2;
 /** No processor is this slow, so a slower connection was limited by the network. */
-export const leastConnectionBps = 1e9;
+const leastConnectionBps = 1e9;
 /** A smaller gain is within the scatter of the measurements. */
 export const leastGain = 1.15;
 const saturatedShare = 0.8;
@@ -21,52 +19,33 @@ interface FirstRound {
   readonly memoryBps: number;
   readonly wireBps: number;
   readonly connections: number;
-  readonly sharedBy: number;
   readonly boundBps: number;
   readonly isCompressed: boolean;
 }
 
 function firstRoundOf(move: FinishedMove): readonly FirstRound[] {
-  const { copy, connections = 1, sharedBy = 1 } = move;
+  const { copy, connections = 1 } = move;
   if (copy === undefined || copy.firstRoundBytes < leastBytes || copy.firstRoundMs < leastMs) return [];
   const { firstRoundBytes, firstRoundMs, compressedBytes } = copy;
   const bpsOf = (bytes: number): number => (bytes * 8 * 1000) / firstRoundMs;
   const rates = { memoryBps: bpsOf(firstRoundBytes), wireBps: bpsOf(compressedBytes ?? firstRoundBytes) };
-  return [
-    { ...rates, connections, sharedBy, boundBps: lowestLimitOf(move), isCompressed: compressedBytes !== undefined },
-  ];
+  return [{ ...rates, connections, boundBps: lowestLimitOf(move), isCompressed: compressedBytes !== undefined }];
 }
 
 const timedRounds = (moves: readonly FinishedMove[]): readonly FirstRound[] =>
   moves.filter((move) => !wasMostlyEmpty(move)).flatMap(firstRoundOf);
 
 /** @param history migrations of the VM, newest first. The newest counts, because the memory of a VM changes. */
-export function compressionRatioOf(history: readonly FinishedMove[]): {
-  readonly ratio: number;
-  readonly isLearned: boolean;
-} {
+export function compressionRatioOf(history: readonly FinishedMove[]): Pick<Compression, "ratio" | "source"> {
   const last = history.flatMap(firstRoundOf).find(({ isCompressed }) => isCompressed);
   return last === undefined
-    ? { ratio: assumed.ratio, isLearned: false }
-    : { ratio: Math.max(1, last.memoryBps / last.wireBps), isLearned: true };
+    ? { ratio: assumedRatio, source: "assumed" }
+    : { ratio: Math.max(1, last.memoryBps / last.wireBps), source: "as in its last migration" };
 }
 
-/**
- * Returns the memory that one thread of a host compresses, in bits per second. A copy that filled its link shows only
- * that the host is at least this fast.
- */
-export function compressionSpeedOf(
-  moves: readonly FinishedMove[],
-  linkBps: number,
-  kind: "zstd" | "relay" = "zstd",
-): number {
-  const rounds = timedRounds(moves).filter(({ isCompressed }) => isCompressed);
-  const speedOf = ({ memoryBps, connections }: FirstRound): number => memoryBps / connections;
-  const isLimitedByHost = ({ wireBps, boundBps, sharedBy }: FirstRound): boolean =>
-    wireBps < Math.min(boundBps, linkBps / sharedBy) * saturatedShare;
-  const measured = median(rounds.filter(isLimitedByHost).map(speedOf)) ?? assumed.threadBps[kind];
-  return Math.max(measured, ...rounds.filter((round) => !isLimitedByHost(round)).map(speedOf));
-}
+/** True if the copy has shown that its path is no bottleneck for compression. */
+export const wasFast = (move: FinishedMove): boolean =>
+  firstRoundOf(move).some(({ wireBps, isCompressed }) => !isCompressed && wireBps >= leastConnectionBps);
 
 /**
  * Returns the rate at which a processor limits one connection. Undefined if the network limits it earlier: the

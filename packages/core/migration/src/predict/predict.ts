@@ -27,6 +27,8 @@ export interface PredictionInput {
   /** Absent: `assumedPace`. */
   readonly pace?: Pace;
   readonly rateBps: number | undefined;
+  /** The rate that the path has just carried. It overrules the cards and earlier migrations. */
+  readonly testedBps?: number | undefined;
   /** True if `rateBps` is the capacity that the links have left for this move. */
   readonly isShare?: boolean;
   /** Maximum rate of one TCP connection: its window per round trip. */
@@ -49,9 +51,9 @@ export interface PredictionInput {
   readonly postCopy?: boolean;
 }
 
-interface Compression {
+export interface Compression {
   readonly ratio: number;
-  readonly isLearned: boolean;
+  readonly source: "measured" | "as in its last migration" | "assumed";
   /** Memory that the threads of the source can compress. */
   readonly bps: number;
   /** Set for a relay, which also compresses disks. `bufferMs`: the most that its buffers add to the downtime. */
@@ -139,17 +141,13 @@ function firstRoundOf(
   off: -1 | 0 | 1,
 ): { readonly sentBytes: number; readonly timedBytes: number } {
   if (compression === undefined) return { sentBytes: memoryBytes, timedBytes: memoryBytes };
-  const factor = (compression.isLearned ? uncertainty.learnedRatio : uncertainty.assumedRatio) ** off;
+  const factor = (compression.source === "assumed" ? uncertainty.assumedRatio : uncertainty.learnedRatio) ** off;
   const sentBytes = memoryBytes / Math.max(1, compression.ratio / factor);
   return { sentBytes, timedBytes: Math.max(sentBytes, (memoryBytes * rateBps * factor) / compression.bps) };
 }
 
 const compressionBasis = ({ compression }: PredictionInput): readonly string[] =>
-  compression === undefined
-    ? []
-    : [
-        `compressed to ${Math.round(100 / compression.ratio)} % (${compression.isLearned ? "as in its last migration" : "assumed"})`,
-      ];
+  compression === undefined ? [] : [`compressed to ${Math.round(100 / compression.ratio)} % (${compression.source})`];
 
 interface Outcome {
   readonly run: PreCopyRun;
@@ -175,7 +173,8 @@ function withDisks(
   if (disks === undefined) return run;
   const { capacityBytes, allocatedBytes, largestBytes, boundBps } = disks;
   const emptyBytes = Math.max(0, capacityBytes - allocatedBytes);
-  const relayed = compression?.relay && { ratio: compression.relay.diskRatio, isLearned: false, bps: compression.bps };
+  const relayed =
+    compression?.relay && ({ ratio: compression.relay.diskRatio, source: "assumed", bps: compression.bps } as const);
   const { sentBytes, timedBytes } = firstRoundOf(allocatedBytes, relayed, rateBps, off);
   const unboundMs = timedBytes / bytesPerMs(rateBps) + emptyBytes / zeroBytesPerMs[off];
   const diskMs =
@@ -291,9 +290,13 @@ function withinThreads(rate: KnownRate, { connectionBps }: Pace, { connections =
   return { ...rate, bps, doubt: uncertainty.connection, basis, limitedBy: "way" };
 }
 
-function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: PredictionInput): KnownRate {
+function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false, testedBps }: PredictionInput): KnownRate {
+  if (testedBps !== undefined && testedBps < (boundBps ?? Infinity) * pace.boundShare) {
+    const basis = `${mbit(testedBps)} Mbit/s (measured)`;
+    return { bps: testedBps, doubt: uncertainty.learnedRate, basis, limitedBy: "way" };
+  }
   // One slow copy may have met congestion, so only a second one overrules a known capacity.
-  const isLearned = pace.unboundMoves > (boundBps === undefined ? 0 : 1);
+  const isLearned = testedBps === undefined && pace.unboundMoves > (boundBps === undefined ? 0 : 1);
   const bound = boundBps === undefined ? Number.POSITIVE_INFINITY : boundBps * pace.boundShare;
   if (bound <= pace.rateBps || (!isLearned && boundBps !== undefined))
     return {

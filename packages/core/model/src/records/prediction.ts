@@ -31,7 +31,7 @@ export const predictionSchema = record("Prediction", {
   limitedBy: rateLimit
     .optional()
     .describe(
-      "`bound`: limit of the request or the inventory. `share`: capacity that other traffic leaves free. `window`: window of one TCP connection and round-trip time. `way`: rate of earlier migrations between these hosts.",
+      "`bound`: limit of the request or the inventory. `share`: capacity that other traffic leaves free. `window`: window of one TCP connection and round-trip time. `way`: measured rate between these hosts.",
     ),
   transport: transportChoice.optional().describe("How the memory travels, and why. Absent: no memory is sent."),
 });

@@ -147,7 +147,7 @@ export interface MoveInFlight extends MoveClaim {
    * its slots.
    */
   readonly isUnsettled?: boolean;
-  /** The VM runs on its target and is being verified. The move holds no slots. */
+  /** The copy has ended, and the next move waits for the rest by itself. The move holds no slots. */
   readonly hasArrived?: boolean;
 }
 

@@ -47,7 +47,7 @@ export async function requestAndFollow(
     cancel: { signal: cancel, request: async ({ id }) => await cancelMove(client, id) },
     remark: (text) => printer.remark(text),
     onMessage: (message, { id }) => {
-      if (message.kind === "progress" && message.move === id) printer.progress(message.progress);
+      if (message.kind === "progress" && message.move === id) printer.progress(message.progress, message.predictedMs);
       return message.kind === "event" && printEvent(message.event.event, id, printer) ? "read" : undefined;
     },
   });

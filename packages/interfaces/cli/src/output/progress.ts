@@ -8,7 +8,7 @@ import type { ProgressMessage } from "@trunkline/api";
 import { ProgressBar, extrapolatedMs, progressText } from "./progress-bar.ts";
 import type { Progress } from "./progress-bar.ts";
 import { checkLines, phaseText, predictionLines } from "./text.ts";
-import { rate, size } from "./units.ts";
+import { duration, rate, size } from "./units.ts";
 
 type Transfer = ProgressMessage["progress"];
 
@@ -22,7 +22,8 @@ export interface MovePrinter {
   /** @param detail appears only in verbose output. */
   begin(title: string, detail?: string): void;
   phase(phase: string, why: string | null): void;
-  progress(transfer: Transfer): void;
+  /** @param predictedMs the corrected duration of the whole migration. */
+  progress(transfer: Transfer, predictedMs?: number): void;
   remark(text: string): void;
   waits(reasons: readonly WaitReason[]): void;
   checked(checks: readonly CheckResult[], predicted: Prediction): void;
@@ -69,7 +70,14 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
       else if (why !== null || unusualPhases.has(phase) || (phase === "copying" && !bar.isVisible)) printOnce(text);
       show({ activity, remainingMs: undefined, ...(phase === "switching" ? { ratio: 1 } : {}) });
     },
-    progress: (transfer) => {
+    progress: (transfer, predictedMs) => {
+      if (prediction !== undefined && predictedMs !== undefined) {
+        const { low = 0, high = Infinity } = prediction.ranges?.totalMs ?? {};
+        const isOutside = predictedMs < low || predictedMs > high;
+        if (isOutside) bar.line(`  corrected: ${duration(predictedMs)} in total, at the speed of this copy`);
+        // Without its ranges, the prediction is not corrected aloud again.
+        prediction = { ...prediction, totalMs: predictedMs, ...(isOutside && { ranges: undefined }) };
+      }
       const ratio = copiedRatio(transfer);
       show({ ratio, remainingMs: remainingMs(transfer, prediction) });
       const [quarter, pauseMs] = [Math.min(3, Math.floor(ratio * 4)), now() - printed.atMs];

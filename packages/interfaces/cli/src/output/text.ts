@@ -40,7 +40,8 @@ export function predictionLines(predicted: Prediction, verbose: boolean): readon
   const basisLines = verbose ? factLines([["Based on", basis]]) : [];
   if (!converges)
     return ["  predicted: the copy would never finish: the guest changes memory faster than it is sent", ...basisLines];
-  if (!verbose) return [`  predicted: ${duration(totalMs)} in total, ${duration(downtimeMs)} of downtime`];
+  const spread = ranges === undefined ? "" : ` (${duration(ranges.totalMs.low)} to ${duration(ranges.totalMs.high)})`;
+  if (!verbose) return [`  predicted: ${duration(totalMs)} in total${spread}, ${duration(downtimeMs)} of downtime`];
   const text = (value: number, range: Range | undefined, format: (value: number) => string): string =>
     `${format(value)} predicted${range === undefined ? "" : `, from ${format(range.low)} to ${format(range.high)}`}`;
   return [

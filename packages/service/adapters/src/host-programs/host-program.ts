@@ -2,30 +2,31 @@
  * Runs one of the Python programs of this folder on a host, where nothing is installed. The source and all messages
  * travel on standard input and output, which other users cannot read. runtime.py is the other end.
  */
-import type { ChildProcess } from "node:child_process";
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
 import { sharedLimits, unlessAborted } from "@trunkline/ports";
 import { lastLine, unknownOnError } from "../shell/commands.ts";
 import type { HostShell } from "../shell/host-shell.ts";
 import { sudo } from "../shell/privileges.ts";
-import { linesOf, spawnWith } from "../system/spawn-with.ts";
 import { systemClock } from "../system/system-clock.ts";
+import { ProgramSession } from "./program-sessions.ts";
+import type { ProgramSessions } from "./program-sessions.ts";
 import { programSources, runtimeSource } from "./sources.ts";
 
 const limits = {
   /** Interval of the empty requests that show the program that its controller is alive. */
   heartbeatMs: 1_000,
-  /** Time for the program to end with its input. A program that hangs is ended by its watchdog. */
+  /** Time for the program to end. A program that hangs is ended by its watchdog. */
   exitMs: 1_000,
-  stderrCharacters: 1_024,
 } as const;
 
 export interface ProgramHost {
   readonly name: string;
   /** Runs a command on the host. */
   readonly prefix: readonly string[];
+  /** Absent: each program gets a session of its own. */
+  readonly sessions?: ProgramSessions;
 }
 
 export interface ProgramOptions<Event> {
@@ -72,33 +73,31 @@ export class HostProgram<Answer, Event = never> {
   /** Resolves with the reason when the program has ended or its connection is lost. */
   readonly ended: Promise<TrunklineError>;
   readonly #subject: string;
-  readonly #child: ChildProcess;
+  readonly #session: ProgramSession;
   readonly #onEvent: ProgramOptions<Event>["onEvent"];
   readonly #waiting: ((answer: Answer) => void)[] = [];
   readonly #running = new AbortController();
+  #isClosed = false;
 
   constructor(host: ProgramHost, options: ProgramOptions<Event>) {
     this.#subject = `the ${options.name} on ${host.name}`;
     this.#onEvent = options.onEvent;
-    // Without its own process group, Ctrl-C would break the migration instead of cancelling it.
-    const child = (this.#child = spawnWith(host.prefix, commandOf(options), { stdio: "pipe", detached: true }));
-    let stderr = "";
-    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-      stderr = (stderr + text).slice(-limits.stderrCharacters);
-    });
-    child.stdin?.on("error", () => undefined).write(sourceLineOf(options.name));
-    linesOf(child.stdout).on("line", (line) => this.#take(line));
+    const { prefix, sessions } = host;
+    const session = (this.#session = sessions?.take(prefix) ?? new ProgramSession(prefix));
     const heartbeat = setInterval(() => this.tell({}), limits.heartbeatMs).unref();
     this.ended = new Promise((resolve) => {
-      const end = (why: string): void => {
+      const onEnd = (why: string | undefined): void => {
         clearInterval(heartbeat);
-        const error = new TrunklineError("host.failed", `${this.#subject} ended: ${why}`);
+        this.#isClosed = true;
+        if (why === undefined && sessions !== undefined) sessions.giveBack(prefix, session);
+        else session.end();
+        const error = new TrunklineError("host.failed", `${this.#subject} ended: ${why ?? "it was closed"}`);
         this.#running.abort(error);
         resolve(error);
       };
-      child.on("error", (error) => end(messageOf(error)));
-      child.once("close", () => end(lastLine(stderr) || "it was killed, or it hung"));
+      session.run(commandOf(options), { onLine: (line) => this.#take(line), onEnd });
     });
+    session.write(sourceLineOf(options.name));
   }
 
   async ask(request: object, signal: AbortSignal): Promise<Answer> {
@@ -114,19 +113,16 @@ export class HostProgram<Answer, Event = never> {
   }
 
   tell(request: object, answered: (answer: Answer) => void = () => undefined): void {
-    if (this.#child.stdin?.writable !== true) return;
+    if (this.#isClosed) return;
     this.#waiting.push(answered);
-    this.#child.stdin.write(lineOf(request));
+    this.#session.write(lineOf(request));
   }
 
   /** Never rejects. A program with last work to do completes it by itself. */
   async close(): Promise<void> {
-    this.#child.stdin?.end();
-    await unlessAborted(this.ended, systemClock.deadline(limits.exitMs)).catch(() => {
-      this.#child.kill("SIGTERM");
-      this.#child.unref();
-      for (const stream of this.#child.stdio) stream?.destroy();
-    });
+    this.tell({ end: true });
+    this.#isClosed = true;
+    await unlessAborted(this.ended, systemClock.deadline(limits.exitMs)).catch(() => this.#session.kill());
   }
 
   /** Ignores the output of the login. */

@@ -1,8 +1,8 @@
-"""One end of a relay, which compresses the connections of one migration. See relay.ts.
+"""One end of a relay, which compresses the connections of one migration or tests its path. See relay.ts.
 
 The program needs the libzstd that QEMU uses, and no privileges.
 """
-import ctypes, hmac, os, select, socket, struct, threading, time, zlib
+import contextlib, ctypes, hmac, os, queue, select, socket, struct, threading, time, zlib
 from typing import Callable, Dict, List, Sequence, Tuple
 
 from runtime import Message, fail, serve, start
@@ -22,6 +22,8 @@ LEVELS = [-5, -1, 1, 3]
 SECTION_BYTES = 16 << 20
 # Unused rate may be made up for this long. QEMU's own limit allows bursts of the same length.
 BURST_S = 0.1
+# A test of the path ends after this many bytes, and waits this long for its other end.
+TEST_BYTES, TEST_WAIT_S = 16 << 20, 5
 
 settings: Message = {}
 sent_bytes = {lane: 0 for lane in LANES}
@@ -202,15 +204,29 @@ def expect_proof(peer: Socket, role: bytes, challenges: bytes) -> None:
         raise ConnectionError("the other end does not belong to this migration")
 
 
+def admit(peer: Socket) -> str:
+    """Returns the lane of a sender that knows the secret."""
+    peer.settimeout(HANDSHAKE_S)
+    challenges = os.urandom(16)
+    peer.sendall(challenges)
+    challenges += read(peer, 17)
+    expect_proof(peer, b"sender", challenges)
+    peer.sendall(proof(b"receiver", challenges))
+    return LANES[challenges[-1]]
+
+
+def connect(address: str, port: int, lane: str) -> Socket:
+    peer = socket.create_connection((address, port), HANDSHAKE_S)
+    own = os.urandom(16) + bytes([LANES.index(lane)])
+    challenges = read(peer, 16) + own
+    peer.sendall(own + proof(b"sender", challenges))
+    expect_proof(peer, b"receiver", challenges)
+    return peer
+
+
 def receive(address: str, port: int, qemuPorts: Dict[str, int]) -> None:
     def handle(peer: Socket) -> None:
-        peer.settimeout(HANDSHAKE_S)
-        challenges = os.urandom(16)
-        peer.sendall(challenges)
-        challenges += read(peer, 17)
-        expect_proof(peer, b"sender", challenges)
-        peer.sendall(proof(b"receiver", challenges))
-        lane = LANES[challenges[-1]]
+        lane = admit(peer)
         if lane in qemuPorts:
             with socket.create_connection((LOOPBACK, qemuPorts[lane]), HANDSHAKE_S) as qemu:
                 carry(qemu, peer, lane)
@@ -219,20 +235,12 @@ def receive(address: str, port: int, qemuPorts: Dict[str, int]) -> None:
 
 
 def send(address: str, port: int, connections: Dict[str, int]) -> Dict[str, int]:
-    def connect(lane: str) -> Socket:
-        peer = socket.create_connection((address, port), HANDSHAKE_S)
-        own = os.urandom(16) + bytes([LANES.index(lane)])
-        challenges = read(peer, 16) + own
-        peer.sendall(own + proof(b"sender", challenges))
-        expect_proof(peer, b"receiver", challenges)
-        return peer
-
     def offer(lane: str) -> int:
         expected = threading.Semaphore(connections[lane])
 
         def handle(qemu: Socket) -> None:
             if expected.acquire(blocking=False):
-                with connect(lane) as peer:
+                with connect(address, port, lane) as peer:
                     carry(qemu, peer, lane)
 
         # Linux sizes QEMU's send buffer by the window and the segments. The default on loopback is several megabytes.
@@ -240,12 +248,80 @@ def send(address: str, port: int, connections: Dict[str, int]) -> Dict[str, int]
         segment = (socket.IPPROTO_TCP, socket.TCP_MAXSEG, min(settings["chunkBytes"] // 18, 30000))
         return listen(LOOPBACK, 0, handle, (window, segment))
 
-    connect("test").close()
+    connect(address, port, "test").close()
     return {lane: offer(lane) for lane in connections}
+
+
+def busy_share(since: float, times: List[int]) -> float:
+    """Share of the time in which this thread has run or waited for a processor."""
+    return (sum(processor_times()) - sum(times)) / 1e9 / (time.monotonic() - since)
+
+
+def receive_test(address: str, port: int, seconds: float) -> Message:
+    """Measures only the second half, because TCP starts slowly and shapers allow a burst at first."""
+    results: "queue.Queue[Message]" = queue.Queue()
+
+    def handle(peer: Socket) -> None:
+        admit(peer)
+        buffer = bytearray(MOST_CHUNK_BYTES)
+        total = peer.recv_into(buffer)
+        began, times = time.monotonic(), processor_times()
+        arrivals = [(0.0, total)]
+        while total < TEST_BYTES and arrivals[-1][0] < seconds:
+            size = peer.recv_into(buffer)
+            if size == 0:
+                raise ConnectionError("the other end closed the connection")
+            total += size
+            arrivals.append((time.monotonic() - began, total))
+        # Resets the connection, so that the sender discards what it has queued.
+        peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        end = arrivals[-1][0]
+        half, before = max(arrival for arrival in arrivals if arrival[0] <= end / 2)
+        results.put({"bps": (total - before) * 8 / (end - half), "busyShare": busy_share(began, times)})
+
+    listen(address, port, handle)
+    return results.get(timeout=seconds + TEST_WAIT_S)
+
+
+def compression_bps() -> float:
+    """Compresses the file of libzstd twice, because the first pass also allocates memory."""
+    context, plain, frame = ctypes.c_void_p(zstd.ZSTD_createCCtx()), Buffer(MOST_CHUNK_BYTES), Buffer(MOST_FRAME_BYTES)
+    with open("/proc/self/maps") as maps:
+        path = next(line.split(None, 5)[5].strip() for line in maps if "libzstd" in line)
+    with open(path, "rb") as file:
+        plain.size = file.readinto(plain.view)
+    zstd.ZSTD_CCtx_setParameter(context, ZSTD_LEVEL, 1)
+    for _ in range(2):
+        began, plain.position, frame.position = time.clock_gettime(time.CLOCK_THREAD_CPUTIME_ID), 0, 0
+        zstd.ZSTD_compressStream2(context, ctypes.byref(frame), ctypes.byref(plain), ZSTD_END)
+    return plain.size * 8 / (time.clock_gettime(time.CLOCK_THREAD_CPUTIME_ID) - began)
+
+
+def send_test(address: str, port: int) -> Message:
+    """Sends random bytes until the receiver has had enough. The receiver starts at the same time."""
+    speed, data, deadline = compression_bps(), os.urandom(1 << 16), time.monotonic() + TEST_WAIT_S
+    while True:
+        try:
+            peer = connect(address, port, "test")
+            break
+        except ConnectionRefusedError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.01)
+    began, times = time.monotonic(), processor_times()
+    with peer, contextlib.suppress(ConnectionError):
+        while sent_bytes["test"] < 2 * TEST_BYTES:
+            keep_rate("test", len(data))
+            peer.sendall(data)
+    return {"bps": speed, "busyShare": busy_share(began, times)}
 
 
 def answer(request: Message) -> Message:
     settings.update(request.get("settings", {}))
+    if "receiveTest" in request:
+        return receive_test(**request["receiveTest"])
+    if "sendTest" in request:
+        return send_test(**request["sendTest"])
     if "receive" in request:
         receive(**request["receive"])
     return {"ports": send(**request["send"]) if "send" in request else {}, "sentBytes": dict(sent_bytes)}

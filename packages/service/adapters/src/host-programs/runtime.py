@@ -1,7 +1,7 @@
 """What all programs on hosts have in common. See host-program.ts.
 
 Each line of standard input is a request in JSON, and gets one line as its answer. A program may also send events. It
-needs Python 3.6, writes no files, and ends with its input.
+needs Python 3.6, writes no files, and ends with its input or with the request "end".
 """
 import ctypes, json, os, queue, signal, struct, sys, threading, time
 from typing import Any, Callable, Dict, List
@@ -15,8 +15,11 @@ ORPHAN_S = 60
 # Longest time for the last work of a program, and then for its last lines.
 FINISH_S, FLUSH_S = 600, 1
 TICK_S = 0.5
+# Tells the shell that no input is left, so that it may run another program. See program-sessions.ts.
+ENDED_ON_REQUEST = 75
 
 last_request = time.monotonic()
+exit_status = 0
 lines: "queue.Queue[bytes]" = queue.Queue()
 
 
@@ -60,12 +63,16 @@ def write_lines() -> None:
 
 
 def read_requests(handle: Callable[[Message], Message]) -> None:
-    global last_request
+    global last_request, exit_status
     for line in sys.stdin.buffer:
         # The controller may die in the middle of a line.
         if line.endswith(b"\n"):
             last_request = time.monotonic()
-            send({"answer": handle(json.loads(line))})
+            request = json.loads(line)
+            if "end" in request:
+                exit_status = ENDED_ON_REQUEST
+                return
+            send({"answer": handle(request)})
 
 
 def create_watchdog() -> Callable[[], None]:
@@ -101,4 +108,4 @@ def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lam
     wait_for(start(finish), lambda: time.monotonic() > deadline)
     lines.put(b"")
     writer.join(FLUSH_S)
-    os._exit(0)
+    os._exit(exit_status)

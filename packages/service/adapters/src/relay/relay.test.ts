@@ -10,6 +10,7 @@ import { HostProgram, canRun } from "../host-programs/host-program.ts";
 import { commandShell } from "../system/command-shell.ts";
 import { Relay } from "./relay.ts";
 import type { RelayAnswer } from "./relay.ts";
+import { testPath } from "./test-path.ts";
 
 const { signal } = new AbortController();
 const [source, target] = [
@@ -98,7 +99,7 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
     const { relay, ports, vmName } = await relayed();
     const qemu = dial(ports.memory);
     await once(qemu, "connect");
-    process.kill(Number(execFileSync("pgrep", ["-P", String(process.pid), "-f", `${role} ${vmName}`])), kind);
+    process.kill(Number(execFileSync("pgrep", ["-f", `${role} ${vmName}`])), kind);
     await closed(qemu);
     await expect
       .poll(async () => (await relay.confirmedFailure())?.message, { timeout: 60_000 })
@@ -124,6 +125,18 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
     await once(qemu, "data");
     qemu.write("second");
     expect([(await receiver.ended).message, received.join("")]).toEqual([expect.stringContaining("damaged"), "first"]);
+  });
+
+  test("tests a path within the rate limit, and frees its port afterwards", async () => {
+    const order = { address, port: await listen(echo), roundTripMs: 100 };
+    const { bps, compressionBps } = await testPath(source, target, { ...order, maxRateBps: 20e6 }, signal);
+    expect([bps > 0, bps < 30e6, compressionBps > 0]).toEqual([true, true, true]);
+    const isListening = async (): Promise<boolean> =>
+      await once(dial(order.port, address), "connect").then(
+        () => true,
+        () => false,
+      );
+    await expect.poll(isListening, { timeout: 60_000 }).toBe(false);
   });
 
   test("says why a host cannot run it", async () => {

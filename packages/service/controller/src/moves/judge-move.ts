@@ -71,12 +71,13 @@ export async function judgeMove(
     },
     signal,
   );
-  const { request, predictWith, refined, blockedForMs } = copy;
+  const { request, predictWith, correct, refined, blockedForMs } = copy;
   const isBlockedByCount = judged.checks.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");
   const result: JudgedMove = {
     ...judged,
     request: judged.checks.some(({ rule }) => rule === "network-trial") ? { ...request, isTrial: true } : request,
     predictWith,
+    correct,
     refined: refined?.then(again) ?? (lateFacts && again(copy)),
     late: lateFacts?.then(async (facts) => ({ facts, checks: (await again(copy)).checks })),
     blockedForMs: isBlockedByCount ? blockedForMs : undefined,
@@ -95,7 +96,7 @@ interface Guest {
   readonly firstSample: Promise<readonly DirtySample[]> | undefined;
 }
 
-interface LiveCopy extends PlannedCopy, Pick<JudgedMove, "request" | "predictWith" | "blockedForMs"> {
+interface LiveCopy extends PlannedCopy, Pick<JudgedMove, "request" | "predictWith" | "correct" | "blockedForMs"> {
   readonly refined: Promise<PlannedCopy> | undefined;
 }
 
@@ -132,10 +133,11 @@ async function planLiveCopy(
     isBusy: (cpuRatio ?? 0) > lowCpuRatio,
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
     isCandidate,
+    alongside: context.alongside,
     idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
       await idleProcessorsOf(world, context, request, arrived, signal),
   };
-  const [{ plan, predictWith, refined, ...first }, counted] = await Promise.all([
+  const [{ plan, predictWith, correct, refined, ...first }, counted] = await Promise.all([
     planTransfer(world, store.journal, request, guest, signal),
     evpnMoves(
       world,
@@ -152,6 +154,7 @@ async function planLiveCopy(
     ...copyWith(first),
     refined: refined?.then(copyWith),
     predictWith,
+    correct,
     blockedForMs: counted.blockedForMs,
     request: {
       ...request,

@@ -12,7 +12,7 @@ import type {
   Snapshot,
   VmId,
 } from "@trunkline/model";
-import type { Store } from "@trunkline/ports";
+import type { Store, TransferProgress } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { PlanView } from "../facts/network/plan-network.ts";
@@ -26,12 +26,14 @@ export interface JudgedMove {
   readonly predicted: Prediction;
   /** Predicts the move with this share of the current dirty rate. Absent: the dirty rate was not measured. */
   readonly predictWith?: ((writeShare: number) => Prediction) | undefined;
+  /** Predicts the move with the rate and the compression of its running copy. Undefined while these are unknown. */
+  readonly correct?: ((progress: TransferProgress) => Prediction | undefined) | undefined;
   readonly network: NetworkReport;
   /** Remaining wait if only the EVPN fabric's move limit blocks the move. */
   readonly blockedForMs?: number;
   /** Set if the move starts before all measurements have ended. Resolves to the final checks and prediction. */
   readonly refined?: Promise<Expectation>;
-  /** Set if the source still listens to the guest. The target may start QEMU, but the copy must wait for these checks. */
+  /** Set if the source still listens to the guest. The migration may begin, but the guest must not leave before these checks. */
   readonly late?: Promise<Pick<JudgedMove, "facts" | "checks">> | undefined;
 }
 

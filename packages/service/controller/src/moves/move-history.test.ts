@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { JournalMove } from "@trunkline/ports";
-import { finishedBeside, historyOf } from "./move-history.ts";
+import { finishedBeside } from "./move-history.ts";
 
 const at = (seconds: number): string => new Date(seconds * 1_000).toISOString();
 
@@ -26,11 +26,4 @@ it("counts the finished and running moves that ran beside each move", () => {
     moveOf("running", "copying", 35),
   ];
   expect(finishedBeside(moves, () => true).map(({ sharedBy }) => sharedBy)).toEqual([1, 1.5, 1.5, 1.5]);
-});
-
-it("remembers the last compression of a VM after many plain migrations", () => {
-  const plain = { bytesSent: 1, totalMs: 1, downtimeMs: 1, rounds: 1, phases: {} };
-  const compressed = { ...plain, copy: { firstRoundBytes: 9, firstRoundMs: 1, compressedBytes: 9, dirtied: [] } };
-  const history = historyOf([...Array.from({ length: 20 }, () => plain), compressed, { ...compressed }]);
-  expect(history.slice(5)).toEqual([compressed]);
 });

@@ -9,20 +9,14 @@ const limits = {
   paceMoves: 20,
 } as const;
 
-/** Keeps the newest compressed move of a VM, so that memory which did not compress is not tried again and again. */
-export function historyOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
-  const compressed = moves.find(({ copy }) => copy?.compressedBytes !== undefined);
-  return moves.filter((move, at) => at < limits.historyMoves || move === compressed);
-}
+export const historyOf = (moves: readonly FinishedMove[]): readonly FinishedMove[] =>
+  moves.slice(0, limits.historyMoves);
 
 /** Keeps the two newest uncompressed moves, because only they show the rate of a link that nothing describes. */
 export function recentOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
   const uncompressed = moves.filter(({ copy }) => copy !== undefined && copy.compressedBytes === undefined).slice(0, 2);
   return moves.filter((move, at) => at < limits.paceMoves || uncompressed.includes(move));
 }
-
-export const sentBy = (moves: readonly JournalMove[], { source }: MoveRequest): readonly FinishedMove[] =>
-  finishedBeside(moves, ({ request }) => request.source === source).slice(0, limits.paceMoves);
 
 /** Returns the wanted moves, each with the mean number of moves that ran at the same time. */
 export function finishedBeside(

@@ -6,8 +6,8 @@
  *
  * INVARIANTS
  * - A VM has at most one admitted move (running or interrupted).
- * - A move holds its slots on hosts and links from its admission until Confirm; an unsettled one keeps them.
- * - A move that is checked while an earlier one is verified begins only after that one has succeeded.
+ * - A move holds its slots on hosts and links from its admission until its last pass; an unsettled one keeps them.
+ * - A move that is checked while an earlier one switches over or is verified begins only after that one has succeeded.
  * - A move is in the journal before its request is answered.
  * - A move does not begin after its task or the parent of its task was cancelled.
  */
@@ -24,7 +24,7 @@ import { replaceLeftover } from "../disks/leftovers.ts";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
-import type { AutomationPolicy } from "./judged-move.ts";
+import type { AutomationPolicy, JudgedMove } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { PacketTests } from "../facts/network/packet-tests.ts";
 import { reportOf } from "./report.ts";
@@ -420,21 +420,26 @@ export class MoveQueue {
   async #execute(waiting: WaitingMove, running: RunningMove, remark: string | undefined): Promise<void> {
     const { batches, dirtyRate, moveEvents, refreshHosts, rates, store } = this.#options;
     const { request, cancel } = running;
+    let correct: JudgedMove["correct"];
     const events = moveEvents.observerOf(request, (progress) => {
       running.progress = progress;
       running.curve.observe(progress);
+      running.predicted = correct?.(progress) ?? running.predicted;
+      return running.predicted?.totalMs;
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
     const [success, ended] = [deferred<boolean>(), deferred<undefined>()];
     const phase: typeof events.phase = (name, state) => {
       running.isQueued &&= state.phase === "queued";
       events.phase(name, state);
+      const { isTrial, manager, plan } = running.request;
+      const isEnding = state.phase === "switching" && plan?.postCopy === undefined;
       const hasArrived = state.phase === "announcing" || state.phase === "completed";
-      const { isTrial, manager } = running.request;
-      running.succeeds = hasArrived && isTrial !== true && manager === undefined ? success.promise : undefined;
-      if (state.phase !== "announcing" || running.succeeds === undefined) return;
-      rates.release(request.id);
-      this.pump();
+      const mayFollow = (isEnding || hasArrived) && isTrial !== true && manager === undefined;
+      const hasHeldSlot = running.succeeds === undefined;
+      running.succeeds = mayFollow ? success.promise : undefined;
+      if (mayFollow && hasArrived) rates.release(request.id);
+      if (mayFollow && hasHeldSlot) this.pump();
     };
     const observer: MoveObserver = {
       ...events,
@@ -464,6 +469,7 @@ export class MoveQueue {
           running.request = judged.request;
           running.predicted = judged.predicted;
           running.hasBegun = true;
+          correct = judged.correct;
           // Without the late measurement, the first prediction stays.
           if (judged.refined !== undefined)
             void tryRead(judged.refined).then((refined) => {
@@ -516,9 +522,12 @@ export class MoveQueue {
   }
 
   /** A VM that is cut off bans its target, and may stop its batch. */
-  async #earlierSucceeded({ target, asked: { parent } }: MoveRequest): Promise<boolean> {
+  async #earlierSucceeded({ source, target, asked: { parent } }: MoveRequest): Promise<boolean> {
     const related = [...this.unfinished.running.values()].filter(
-      ({ request }) => request.target === target || (parent !== undefined && request.asked.parent === parent),
+      ({ request }) =>
+        request.source === source ||
+        request.target === target ||
+        (parent !== undefined && request.asked.parent === parent),
     );
     return (await Promise.all(related.flatMap(({ succeeds }) => succeeds ?? []))).every(Boolean);
   }

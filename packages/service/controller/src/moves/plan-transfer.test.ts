@@ -68,7 +68,12 @@ it.each([
 
 it("a busy guest starts at once if throttling ends every copy, and is measured first at a lower rate", async () => {
   expect(await waitsOf(1_024, 0.9, 40, {})).toEqual([0, 0]);
-  expect(Math.min(...(await waitsOf(1_024, 0.9, 1, { maxRateBps: 2e8 })))).toBeGreaterThan(2);
+  expect(await waitsOf(1_024, 0.9, 1, { maxRateBps: 2e8 })).toEqual([1, 1]);
+});
+
+it("a guest that may write faster than its link waits for the long measurement", async () => {
+  const [first] = await waitsOf(1_024, 0.9, 30, { maxRateBps: 2e8 });
+  expect(first).toBeGreaterThan(2);
 });
 
 it.each([

@@ -2,16 +2,20 @@ import {
   chooseTransfer,
   chooseTransport,
   closerSamples,
+  CopyCorrector,
   diskCopiesOf,
+  endsWithThrottling,
   fastestWrites,
   isOnEdge,
   knownRateBps,
   longSampleMs,
   memoryPathBps,
+  needsPathTest,
   needsSynchronousWrites,
   paceOf,
   portWaitMsOf,
   predict,
+  shortSampleMs,
   unknown,
   usualDowntimeMs,
   withWorstLong,
@@ -24,9 +28,10 @@ import { noShell } from "@trunkline/ports";
 import type { Journal, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
+import { pathTestOf } from "../facts/network/path-test.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { JudgedMove } from "./judged-move.ts";
-import { finished, finishedBeside, historyOf, isSamePath, recentOf, sentBy } from "./move-history.ts";
+import { finished, finishedBeside, historyOf, isSamePath, recentOf } from "./move-history.ts";
 
 const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */
@@ -43,6 +48,7 @@ const limits = {
 export interface PlannedTransfer extends TransferChoice {
   readonly refined?: Promise<Pick<TransferChoice, "predicted" | "check">>;
   readonly predictWith?: JudgedMove["predictWith"];
+  readonly correct?: JudgedMove["correct"];
 }
 
 export async function planTransfer(
@@ -60,6 +66,7 @@ export async function planTransfer(
     isBusy,
     isQuiet,
     isCandidate,
+    alongside,
     idleProcessors,
   }: {
     readonly facts: MoveFacts;
@@ -78,6 +85,7 @@ export async function planTransfer(
     readonly isQuiet: boolean;
     /** Load balancing tries one VM after another, so it measures longer only if this can change the verdict. */
     readonly isCandidate: boolean;
+    readonly alongside: readonly MoveRequest[];
     readonly idleProcessors: (arrived: readonly VmId[]) => Promise<readonly IdleProcessors[]>;
   },
   signal: AbortSignal,
@@ -96,7 +104,7 @@ export async function planTransfer(
   );
   const expectedBps = lowerOf(rateBps, roomBps);
   const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
-  const known: PredictionInput = {
+  const untested: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
@@ -113,6 +121,13 @@ export async function planTransfer(
     checksWithinRounds: facts.sourceHost.known && facts.sourceHost.value.hypervisorVersion.major >= 10,
     ...copiedDisksOf(disks, rateBps),
   };
+  const asked = { options: request, facts, input: untested, onPath, idle: [] };
+  // A refused migration has no first sample, and sends nothing.
+  const mayTest = !isPlanned && firstSample !== undefined;
+  const test = needsPathTest(asked)
+    ? await pathTestOf(world, { facts, maxRateBps: expectedBps, alongside, mayTest })
+    : undefined;
+  const known = { ...untested, testedBps: test?.bottleneck === "path" ? test.bps : undefined };
   const reachedBps = knownRateBps({ ...known, rateBps: declared });
   const isNarrow = reachedBps !== undefined && reachedBps < limits.narrowBps;
   world.knowledge.pathRates.set(
@@ -120,24 +135,15 @@ export async function planTransfer(
     isNarrow ? reachedBps : (declared ?? reachedBps),
   );
   const hasRelayFailed = ofVm[0]?.request.plan?.transport === "relay" && ofVm[0].report?.outcome === "failed";
-  const question = {
-    options: request,
-    facts,
-    input: known,
-    hasRelayFailed,
-    onPath,
-    fromSource: sentBy(ofAny, request),
-    idle: [],
-  };
-  // A copy that gains nothing from more threads needs neither the source's whole history nor the load of the hosts.
+  const question = { ...asked, input: known, hasRelayFailed, test };
+  // A copy that gains nothing from more threads does not need the load of the hosts.
   let transport = chooseTransport(question);
   if (transport.kind !== "plain") {
-    const ofSource = await journal.pageMoves({ host: request.source, limit: limits.historyRows });
     const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
     const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
-    const loaded = { ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors(arrived) };
+    const loaded = { ...question, idle: await idleProcessors(arrived) };
     transport = chooseTransport(loaded);
-    if (transport.kind === "relay")
+    if (transport.kind === "relay" && test === undefined)
       transport = chooseTransport({ ...loaded, relayProblem: await relayProblemOf(world, request, signal) });
   }
   const input = { ...known, compression: transport.compression };
@@ -155,6 +161,15 @@ export async function planTransfer(
     const choice = chooseTransfer(spec, request.vmName, { ...input, dirtied });
     return { ...choice, plan: { ...choice.plan, ...rest } };
   };
+  const corrector = new CopyCorrector(input);
+  const correctWith =
+    (dirtied: () => readonly DirtySample[]): JudgedMove["correct"] =>
+    (progress) => {
+      const seen = corrector.observe(progress);
+      if (seen === undefined) return undefined;
+      const measuredSpec = { ...spec, transport: { ...transport, compression: seen.compression } };
+      return chooseTransfer(measuredSpec, request.vmName, { ...seen, dirtied: dirtied() }).predicted;
+    };
   const isSafe =
     (mayGoAhead || isPlanned) && !isCandidate && endsAnyway(spec, choose([fastestWrites(facts.vm.memoryMiB)]));
   const measured = dirtyRate.samplesOf(request.vm);
@@ -163,8 +178,11 @@ export async function planTransfer(
     if (
       (isSafe && ahead.check.severity !== "block") ||
       (measured.length === 0 && !isBusy && goesAhead(ahead, isQuiet && input.history.length > 0))
-    )
-      return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
+    ) {
+      let latest = measured;
+      const refined = firstSample.then((first) => adviceOf(choose((latest = first))));
+      return { ...ahead, refined, correct: correctWith(() => latest) };
+    }
   }
   if (isPlanned && isSafe && isQuiet) return choose(measured);
   const first = (await firstSample) ?? dirtyRate.samplesOf(request.vm);
@@ -173,8 +191,16 @@ export async function planTransfer(
     ((isSafe && choose(first).check.severity !== "block") ||
       (isQuiet && goesAhead(choose([...first, worstOf(first)]), true)) ||
       (isCandidate && predict({ ...input, dirtied: withWorstLong(first) }).verdict === "converges"));
+  // A longer measurement could not refuse such a migration, and the copy itself corrects the prediction.
+  const mayBegin = (samples: readonly DirtySample[]): boolean => {
+    const choice = choose(samples);
+    const isPlain = choice.plan.mode === "precopy" && facts.stream?.mayPostCopy !== true;
+    return mayGoAhead && isPlain && endsAnyway(spec, choice) && endsWithThrottling(input, samples);
+  };
   const dirtied =
-    firstSample === undefined || isEnough ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
+    firstSample === undefined || isEnough
+      ? first
+      : await dirtyRateOf(first, { input, request, facts, dirtyRate, mayBegin }, signal);
   if (dirtied.length === 0) {
     const assumed = choose(dirtied);
     const hasFailed = firstSample !== undefined && !isCandidate && assumed.check.severity === "pass";
@@ -186,6 +212,7 @@ export async function planTransfer(
   }
   return {
     ...choose(dirtied),
+    correct: correctWith(() => dirtied),
     predictWith: (share) => choose(dirtied.map((sample) => ({ ...sample, bytes: sample.bytes * share }))).predicted,
   };
 }
@@ -250,16 +277,21 @@ const adviceOf = ({ predicted, check }: TransferChoice): Pick<TransferChoice, "p
   check: check.severity === "block" ? { ...check, severity: "warn" } : check,
 });
 
+interface DirtyRateQuestion {
+  readonly input: PredictionInput;
+  readonly request: MoveRequest;
+  readonly facts: MoveFacts;
+  readonly dirtyRate: DirtyRates;
+  readonly mayBegin: (samples: readonly DirtySample[]) => boolean;
+}
+
 /**
  * Measures the dirty rate for one second, longer for long moves, and in short intervals if the copy might not converge (dirty-samples.ts of
  * @trunkline/migration). Borderline results are measured again.
  */
 async function dirtyRateOf(
   first: readonly DirtySample[],
-  input: PredictionInput,
-  { vm, source }: MoveRequest,
-  { sourceState }: MoveFacts,
-  dirtyRate: DirtyRates,
+  { input, request: { vm, source }, facts: { sourceState }, dirtyRate, mayBegin }: DirtyRateQuestion,
   signal: AbortSignal,
 ): Promise<readonly DirtySample[]> {
   const isIdle = sourceState.kind === "present" && sourceState.power === "running" && sourceState.job === "none";
@@ -272,6 +304,11 @@ async function dirtyRateOf(
   };
   const longMs = longSampleMs(predict({ ...input, dirtied: first }).totalMs);
   if (longMs === undefined) return first;
+  if (mayBegin(first)) {
+    // Only a short measurement shows a guest that rewrites a few pages very fast.
+    const close = await measure(shortSampleMs);
+    if (mayBegin(close)) return close;
+  }
   let seen = await measure(longMs);
   if (predict({ ...input, dirtied: [...seen, worstOf(seen)] }).verdict === "converges") return seen;
   let cannotMs = 0;

@@ -1,8 +1,9 @@
 /** The controller chooses the transport for simulated hosts that can compress, and learns from its migrations. */
-import { expect, it } from "vitest";
-import { hostName } from "@trunkline/model";
+import { expect, it, vi } from "vitest";
+import { TrunklineError, hostName } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { HostSpec, VmSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
@@ -18,6 +19,7 @@ async function thereAndBack(
   others: readonly VmSpec[] = [],
   as: "service" | "command" = "service",
   host: Partial<HostSpec> = {},
+  { testPath, onPrediction }: Pick<World, "testPath"> & { readonly onPrediction?: (ms: number) => void } = {},
 ): Promise<readonly MoveReport[]> {
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
@@ -36,8 +38,9 @@ async function thereAndBack(
     seed: 1,
     clock,
   });
-  const { world } = cluster.connect("controller");
+  const world = Object.create(cluster.connect("controller").world, { testPath: { value: testPath } }) as World;
   const service = new Service({ world, store, as, observeIntervalMs: 2_000, maxMoves: 4, log: silentLog });
+  service.moveEvents.progress.listen(({ predictedMs = 0 }) => onPrediction?.(predictedMs));
   const reports: MoveReport[] = [];
   const play = async (): Promise<void> => {
     await service.start();
@@ -93,4 +96,19 @@ it.each([
     [kind, kind],
     ["h2", "h1"],
   ]);
+});
+
+it("a running copy corrects a prediction that assumed the wrong compression", async () => {
+  const predictions: number[] = [];
+  const onPrediction = (ms: number): void => void predictions.push(ms);
+  const [report] = await thereAndBack({ compressionRatio: 1.01 }, [], "service", {}, { onPrediction });
+  const errorOf = (ms = 0): number => Math.abs(ms / (report?.measured?.moveMs ?? 0) - 1);
+  // A progress message is sent four times a second.
+  expect([errorOf(predictions[0]) > 0.3, errorOf(predictions[12]) < 0.1]).toEqual([true, true]);
+});
+
+it("a test of the path that fails neither stops a migration nor changes its transport", async () => {
+  const testPath = vi.fn(async () => await Promise.reject(new TrunklineError("host.failed", "no python3")));
+  const reports = await thereAndBack({ compressionRatio: 4 }, [], "service", {}, { testPath });
+  expect([kindsOf(reports), testPath.mock.calls.length]).toEqual([["zstd", "zstd"], 2]);
 });

@@ -10,6 +10,7 @@ import type { MoveObserver } from "./move-observer.ts";
 export interface MoveProgress {
   readonly move: MoveId;
   readonly progress: TransferProgress;
+  readonly predictedMs?: number | undefined;
 }
 
 const noMemory = {
@@ -37,7 +38,8 @@ export class MoveEvents {
     this.#log = log;
   }
 
-  observerOf(request: MoveRequest, onProgress: (progress: TransferProgress) => void): MoveObserver {
+  /** @param onProgress returns the predicted duration of the whole move. */
+  observerOf(request: MoveRequest, onProgress: (progress: TransferProgress) => number | undefined): MoveObserver {
     const { id, vmName } = request;
     return {
       // The journal creates its own event for each state. The log also works without the journal.
@@ -46,8 +48,7 @@ export class MoveEvents {
         this.#log.transition?.(`migration of ${vmName}: ${phase}`, { move: id, phase, ...step });
       },
       progress: (progress) => {
-        onProgress(progress);
-        this.progress.emit({ move: id, progress });
+        this.progress.emit({ move: id, progress, predictedMs: onProgress(progress) });
       },
       remark: (text) => this.remark(request, text),
     };

@@ -28,7 +28,7 @@ export interface RunningMove {
   isQueued: boolean;
   /** The VM was known to write little when the move was admitted. Later, its load includes the migration. */
   readonly isQuiet: boolean;
-  /** Set after Confirm, when the move needs no slot any more. Resolves to false if it fails, or cuts its VM off. */
+  /** Set from the last pass on, when the next move may be checked. Resolves to false if it fails, or cuts its VM off. */
   succeeds?: Promise<boolean>;
   /** Set when the report is published. Resolves when the snapshot shows the result, and the move is no longer listed. */
   ends?: Promise<void>;

@@ -22,9 +22,10 @@ import { admitsTag, endOf, isConnected, linkOf, uplinksFor } from "./vlan-proof-
 import type { NicEnd } from "./vlan-proof-place.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
+/** Listening time at the tap device. VRRP, CARP and ping send once a second. */
+export const listenMs = 2_000;
+
 const limits = {
-  /** Listening time at the tap device. VRRP, CARP and ping send once a second. */
-  listenS: 2,
   /** Time for which a VLAN counts as used after the guest was seen in it. */
   usedMs: 60 * 60_000,
   /** Further hosts that listen if the target does not receive a frame, and the time that each has to list its devices. */
@@ -287,7 +288,7 @@ export async function countAt(
   point: CapturePoint,
   signal: AbortSignal,
 ): Promise<Counts> {
-  return (await world.packets(host)?.countFrames({ ...point, seconds: limits.listenS }, signal)) ?? unknown(noShell);
+  return (await world.packets(host)?.countFrames({ ...point, seconds: listenMs / 1_000 }, signal)) ?? unknown(noShell);
 }
 
 /** False for an access port, which drops the guest's tags. */

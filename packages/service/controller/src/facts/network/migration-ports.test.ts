@@ -36,5 +36,9 @@ it("reports that the ports of a target without a shell are assumed", async () =>
     packets: () => ({ isPortOpen: async () => known(true) }),
   } as unknown as World;
   const test = await migrationPortTest(world, [h1, h2], [], new AbortController().signal);
-  expect(await test("192.0.2.2", "long")).toEqual({ isPortOpen: known(true), arePortsAssumed: true });
+  expect(await test("192.0.2.2", "long")).toEqual({
+    isPortOpen: known(true),
+    sparePort: 49_215,
+    arePortsAssumed: true,
+  });
 });

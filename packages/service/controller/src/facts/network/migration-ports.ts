@@ -8,7 +8,7 @@ import type { HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell } from "@trunkline/ports";
 import type { PortRange, World } from "@trunkline/ports";
 
-type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress" | "closedPorts"> & {
+type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress" | "closedPorts" | "sparePort"> & {
   readonly isPortOpen: Known<boolean>;
 };
 
@@ -33,21 +33,22 @@ export async function migrationPortTest(
   const range: Known<PortRange> =
     (await world.system(to)?.migrationPorts(signal)) ?? known({ ...defaultMigrationPorts, isAssumed: true });
   const packets = world.packets(from);
-  const test = async (address: string, timeout: "brief" | "long"): Promise<Known<boolean>> => {
-    if (packets === undefined) return unknown(noShell);
-    if (!range.known) return range;
+  const test = async (address: string, timeout: "brief" | "long"): Promise<PortResult> => {
+    if (packets === undefined) return { isPortOpen: unknown(noShell) };
+    if (!range.known) return { isPortOpen: range };
     const { first, last } = range.value;
     const firstFree = first + portsPerMigration * alongside.filter(({ target }) => target === to).length;
-    if (firstFree > last) return unknown(`other migrations may use all migration ports of ${to}`);
+    if (firstFree > last) return { isPortOpen: unknown(`other migrations may use all migration ports of ${to}`) };
     const isOpen = await packets.isPortOpen(address, last, timeout, signal);
-    if (!isOpen.known || isOpen.value || firstFree === last) return isOpen;
-    return await packets.isPortOpen(address, firstFree, "brief", signal);
+    if (!isOpen.known || firstFree === last) return { isPortOpen: isOpen };
+    if (isOpen.value) return { isPortOpen: isOpen, ...(last >= firstFree + portsPerMigration && { sparePort: last }) };
+    return { isPortOpen: await packets.isPortOpen(address, firstFree, "brief", signal) };
   };
   const assumption = range.known && range.value.isAssumed === true ? { arePortsAssumed: true } : {};
   const listenAddress = range.known ? range.value.listenAddress : undefined;
   return async (address, timeout) => {
-    const isPortOpen = await test(address, timeout);
-    const result = { listenAddress, isPortOpen, ...assumption };
+    const result = { listenAddress, ...(await test(address, timeout)), ...assumption };
+    const { isPortOpen } = result;
     if (!range.known || !isPortOpen.known || isPortOpen.value) return result;
     const { first, last } = range.value;
     // A brief test only chooses between networks, so its result needs no fix.

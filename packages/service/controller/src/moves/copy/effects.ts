@@ -15,11 +15,13 @@ import type { DefinitionBefore } from "../stored-definition.ts";
 import { awaitForwarding } from "./port-wait.ts";
 import { pauseLimitOf } from "./switch-over.ts";
 import { withOutage } from "./target-outage.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, unlessAborted } from "@trunkline/ports";
 
 const limits = {
   /** Interval between attempts to abort a copy while the source refuses or does not answer. */
   abortAgainMs: 5_000,
+  /** Longest time that a paused guest waits for the last checks. The guard allows 3 s. */
+  verdictMs: 2_000,
 } as const;
 
 export interface EffectOptions {
@@ -30,12 +32,15 @@ export interface EffectOptions {
   /** The VM's definition before the move; absent if another process started the move. */
   readonly before?: DefinitionBefore;
   readonly observer?: MoveObserver;
-  /** Called between Prepare and Perform, before which the guest cannot be paused. A rejection ends the move. */
-  readonly awaitVerdict?: () => Promise<void>;
+  /** The checks that still run. A rejection ends the move. */
+  readonly verdict?: Promise<void> | undefined;
+  /** True if the copy outlasts these checks, so that only the switch-over waits for them. Otherwise Perform does. */
+  readonly copiesAhead?: boolean;
 }
 
 export class EffectRunner {
-  readonly #awaitVerdict: EffectOptions["awaitVerdict"];
+  readonly #verdict: EffectOptions["verdict"];
+  readonly #copiesAhead: boolean;
   readonly #observer: MoveObserver | undefined;
   readonly #world: World;
   readonly #journal: Journal;
@@ -49,13 +54,16 @@ export class EffectRunner {
   #verifying: Promise<VerificationResult | undefined> | undefined;
   /** Aborts after the state machine has received a cancellation. */
   readonly cancelled = new AbortController();
+  /** True while the guest must stay on the source, because the copy has begun before the end of the checks. */
+  awaitsVerdict = false;
   verified: VerificationResult | undefined;
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
 
-  constructor({ world, journal, request, verification, before, observer, awaitVerdict }: EffectOptions) {
+  constructor({ world, journal, request, verification, before, observer, verdict, copiesAhead }: EffectOptions) {
     this.#observer = observer;
-    this.#awaitVerdict = awaitVerdict;
+    this.#verdict = verdict;
+    this.#copiesAhead = copiesAhead === true;
     this.#world = world;
     this.#journal = journal;
     this.#request = request;
@@ -77,14 +85,14 @@ export class EffectRunner {
       case "prepare":
         return await this.#call("prepare", { kind: "prepared" }, async () => {
           await this.#openedTransfer.prepare(signal);
-          await Promise.all([this.#awaitVerdict?.(), this.#verification, this.#awaitPorts(signal)]);
+          await Promise.all([
+            this.#copiesAhead ? undefined : this.#verdict,
+            this.#verification,
+            this.#awaitPorts(signal),
+          ]);
         });
       case "perform":
-        return await this.#call(
-          "perform",
-          { kind: "performed" },
-          async () => await this.#openedTransfer.perform(signal),
-        );
+        return await this.#call("perform", { kind: "performed" }, async () => await this.#perform(signal));
       case "perform-peer-to-peer":
         return await this.#call("perform", { kind: "performed" }, async () => {
           await this.#createFiles(signal);
@@ -185,6 +193,28 @@ export class EffectRunner {
   get #openedTransfer(): Transfer {
     assert(this.#transfer !== undefined, "every phase after begin has the transfer that begin opened");
     return this.#transfer;
+  }
+
+  /** The permit follows only a Perform that has succeeded, and so never precedes the verdict. */
+  async #perform(signal: AbortSignal): Promise<void> {
+    if (!this.#copiesAhead || this.#verdict === undefined) return await this.#openedTransfer.perform(signal);
+    let refusal: unknown;
+    this.awaitsVerdict = true;
+    this.#verdict.then(
+      () => (this.awaitsVerdict = false),
+      async (error: unknown) => {
+        refusal = error;
+        await this.#abort(signal);
+      },
+    );
+    await this.#openedTransfer.perform(signal).catch((error: unknown) => {
+      throw refusal ?? error;
+    });
+    const inTime = this.#world.clock.deadline(limits.verdictMs);
+    await unlessAborted(this.#verdict, inTime).catch((error: unknown) => {
+      if (!inTime.aborted) throw error;
+      throw new TrunklineError("move.refused", "the copy ended before the test of the guest's VLANs; try again");
+    });
   }
 
   /** Perform has no timeout, so a lost abort would leave the migration without a result. */

@@ -1,5 +1,6 @@
 import type { MoveState } from "@trunkline/migration";
-import { describe, expect, it } from "vitest";
+import { TrunklineError } from "@trunkline/model";
+import { describe, expect, it, vi } from "vitest";
 import { runStateMachine } from "./run-state-machine.ts";
 import type { MoveRun } from "./run-state-machine.ts";
 import { isRunning, scriptedWorld } from "../scripted-world.fixture.ts";
@@ -47,6 +48,29 @@ describe("a migration", () => {
       "perform@copying",
       "finish@switching/finish",
       "confirm@switching/confirm",
+    ]);
+  });
+
+  it.each([
+    ["passes", "completed", true],
+    ["blocks", "refused", false],
+    ["never comes", "refused", false],
+  ])("whose copy ends before a verdict that %s is %s", async (verdictIs, phase, isFinished) => {
+    const scripted = scriptedWorld();
+    const { world, journal, request, calls } = scripted;
+    const decide = async (): Promise<void> => {
+      await vi.waitUntil(() => calls.includes("perform@copying"), { timeout: 60_000 });
+      expect(calls.join()).not.toContain("finish");
+      if (verdictIs === "blocks") throw new TrunklineError("move.refused", "VLAN 40 is missing");
+    };
+    const verdict = verdictIs === "never comes" ? new Promise<void>(() => undefined) : decide();
+    const cancel = new AbortController().signal;
+    const options = { world, journal, request, verification: undefined, handover: undefined, observer: silent, cancel };
+    const { state } = await runStateMachine({ ...options, verdict, copiesAhead: true });
+    expect([state.phase, calls.includes("finish@switching/finish"), runningCopies(scripted)]).toEqual([
+      phase,
+      isFinished,
+      1,
     ]);
   });
 

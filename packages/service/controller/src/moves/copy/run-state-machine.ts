@@ -132,7 +132,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     ["storage", new TargetStorage(world, request, options.disks ?? [])],
     ...(options.network === undefined ? [] : [["network", options.network] as const]),
   ]);
-  const mustWait = (): boolean => [...needs.values()].some(({ isInDoubt }) => isInDoubt);
+  const mustWait = (): boolean => effects.awaitsVerdict || [...needs.values()].some(({ isInDoubt }) => isInDoubt);
 
   const askForPostCopy = (): void => {
     mailbox.put({ kind: "post-copy-requested" });

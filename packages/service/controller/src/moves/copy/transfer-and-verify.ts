@@ -3,6 +3,7 @@ import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@tru
 import { lostSnapshots, observationsOfReport } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures, Journal } from "@trunkline/ports";
+import { listenMs } from "../../facts/network/guest-traffic.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { refusalOf, reportOf } from "../report.ts";
@@ -46,6 +47,9 @@ export async function transferAndVerify(
     hasCheckpoints,
     onSourceOnly: lostSnapshots(facts).map(({ name }) => name),
   });
+  const verdict = refuseIfBlocked(judged);
+  // Prevents an unhandled rejection before Prepare has ended.
+  verdict.catch(() => undefined);
   const isIdle = request.guest !== undefined;
   const opened = openHandover(world, request, facts.vm);
   const handover = typeof opened === "string" ? undefined : opened;
@@ -68,7 +72,8 @@ export async function transferAndVerify(
       journal,
       request,
       verification,
-      awaitVerdict: async () => await refuseIfBlocked(judged),
+      verdict,
+      copiesAhead: judged.late !== undefined && outlastsListening(judged),
       before,
       handover,
       observer,
@@ -110,6 +115,10 @@ export async function transferAndVerify(
     await Promise.all([started?.stop(), removeHandover(), world.removeQueues(request.source, request.id)]);
   }
 }
+
+/** Post-copy would let the guest leave before the copy has ended. */
+const outlastsListening = ({ request, predicted }: JudgedMove): boolean =>
+  request.plan?.postCopy === undefined && (predicted.ranges?.totalMs.low ?? 0) >= listenMs;
 
 /** @throws move.refused. */
 async function refuseIfBlocked({ late }: JudgedMove): Promise<void> {
