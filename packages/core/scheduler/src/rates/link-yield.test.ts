@@ -11,8 +11,8 @@ function course(link: LinkYield, othersBps: readonly number[]): readonly number[
 }
 
 describe("a link that migrations share with other traffic", () => {
-  it("is used by migrations completely while there is no other traffic", () => {
-    expect(course(new LinkYield(1e9, undefined), [0, 0])).toEqual([1e9 / 1.05, 1e9 / 1.05]);
+  it("is used by migrations almost completely while there is no other traffic", () => {
+    expect(course(new LinkYield(1e9, undefined), [0, 0])).toEqual([970e6 / 1.05, 970e6 / 1.05]);
     expect(course(new LinkYield(1e9, 400e6), [0, 0])).toEqual([400e6, 400e6]);
   });
 
@@ -26,7 +26,7 @@ describe("a link that migrations share with other traffic", () => {
     for (const carriedBps of Array.from({ length: 12 }, () => 1e9)) link.observe({ carriedBps, movesBps: 0 });
     expect(link.allowedBps).toBe(50e6);
     const after = course(link, [0, 0, 0, 0, 0, 0, 0, 0]).map((bps) => Math.round(bps / 1e6));
-    expect(after).toEqual([50, 50, 100, 200, 400, 800, 952, 952]);
+    expect(after).toEqual([50, 50, 100, 200, 400, 800, 924, 924]);
   });
 
   it("leaves at least nine tenths to traffic that uses all available bandwidth", () => {
@@ -72,7 +72,7 @@ describe("a link that migrations share with other traffic", () => {
           const link = new LinkYield(1e9, budget);
           for (const [carriedBps, movesBps] of measurements) {
             const allowed = link.observe({ carriedBps, movesBps });
-            expect(allowed).toBeLessThanOrEqual(Math.min(budget, 1e9 / 1.05));
+            expect(allowed).toBeLessThanOrEqual(Math.min(budget, 970e6 / 1.05));
             expect(allowed).toBeGreaterThanOrEqual(Math.min(budget, 50e6));
           }
         },

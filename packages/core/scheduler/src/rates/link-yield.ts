@@ -2,7 +2,7 @@
  * Limits the bandwidth of migrations on a link that other traffic uses. Each measurement updates the limit: it falls at
  * once when other traffic rises, and at most doubles when other traffic ends.
  *
- * An idle link is used fully. Otherwise part of it stays free, because other traffic can only show a need for more bandwidth if there is room to grow.
+ * Part of the link stays free, because other traffic can only show a need for more bandwidth if there is room to grow.
  * If the link stays full although migrations leave this room, other traffic needs more, and the limit falls by a third
  * with each measurement. A single full measurement is ignored and three are averaged: QEMU sends ten bursts a second,
  * and rates are set in steps of 1 MiB/s. Migrations keep a small minimum, because a migration without progress never
@@ -29,8 +29,8 @@ export class LinkYield {
   constructor(capacityBps: number, budgetBps: number | undefined) {
     assert(capacityBps > 0, "a link carries something");
     this.#capacityBps = capacityBps;
-    this.#maxBps = Math.min(budgetBps ?? Infinity, capacityBps / withHeaders);
-    this.allowedBps = Math.min(this.#maxBps, (capacityBps * usedShare) / withHeaders);
+    this.#maxBps = Math.min(budgetBps ?? Infinity, (capacityBps * usedShare) / withHeaders);
+    this.allowedBps = this.#maxBps;
   }
 
   /** For links without counters: uses the configured rate of other traffic. */
@@ -44,11 +44,10 @@ export class LinkYield {
     if (carriedBps > this.#capacityBps * possibleShare) return this.allowedBps;
     const othersBps = this.#smoothed(Math.max(0, carriedBps - movesBps * withHeaders));
     const floorBps = Math.min(this.#capacityBps * floorShare, this.#maxBps);
-    const isIdle = othersBps < this.#capacityBps * noticedShare;
-    const freeBps = (isIdle ? this.#capacityBps : this.#capacityBps * usedShare - othersBps) / withHeaders;
+    const freeBps = (this.#capacityBps * usedShare - othersBps) / withHeaders;
     const carried = [...this.#carriedBefore, carriedBps];
     this.#carriedBefore = carried.slice(-(averagedSamples - 1));
-    const isContested = mean(carried) >= this.#capacityBps * fullShare && !isIdle;
+    const isContested = mean(carried) >= this.#capacityBps * fullShare && othersBps >= this.#capacityBps * noticedShare;
     const step = !isContested ? growth : this.#wasContested ? retreat : 1;
     this.#wasContested = isContested;
     const nextBps = Math.min(freeBps, this.allowedBps * step);

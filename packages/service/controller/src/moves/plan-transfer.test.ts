@@ -72,7 +72,7 @@ it("a busy guest starts at once if throttling ends every copy, and is measured f
 });
 
 it("a guest that may write faster than its link waits for the long measurement", async () => {
-  const [first] = await waitsOf(1_024, 0.9, 30, { maxRateBps: 2e8 });
+  const [first] = await waitsOf(256, 0.9, 30, { maxRateBps: 2e8 });
   expect(first).toBeGreaterThan(2);
 });
 

@@ -273,7 +273,7 @@ describe("rates of migrations on a link with a known capacity", () => {
     stage.begin(user(1), fabric);
     expect(stage.mib(1)).toBe(92);
     await stage.measure(3);
-    expect(stage.mib(1)).toBeGreaterThanOrEqual(95);
+    expect(stage.mib(1)).toBe(92);
     stage.othersBps = 60 * MiBps;
     await stage.measure(Math.floor(2000 / moveLimits.ratePollMs));
     expect(stage.mib(1)).toBeLessThanOrEqual(38);
@@ -315,8 +315,8 @@ describe("rates of migrations on a link with a known capacity", () => {
       await stage.measure(1);
       sum += stage.mib(1);
     }
-    // 100 MiB/s, without headers.
-    expect(sum / 20).toBeCloseTo(100 / 1.05, 1);
+    // 97 of 100 MiB/s, without headers.
+    expect(sum / 20).toBeCloseTo(97 / 1.05, 1);
     stage.limiter.close();
   });
 

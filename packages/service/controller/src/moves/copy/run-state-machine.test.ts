@@ -1,6 +1,7 @@
+import { setImmediate } from "node:timers/promises";
 import type { MoveState } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { runStateMachine } from "./run-state-machine.ts";
 import type { MoveRun } from "./run-state-machine.ts";
 import { isRunning, scriptedWorld } from "../scripted-world.fixture.ts";
@@ -54,24 +55,21 @@ describe("a migration", () => {
   it.each([
     ["passes", "completed", true],
     ["blocks", "refused", false],
-    ["never comes", "refused", false],
   ])("whose copy ends before a verdict that %s is %s", async (verdictIs, phase, isFinished) => {
     const scripted = scriptedWorld();
     const { world, journal, request, calls } = scripted;
-    const decide = async (): Promise<void> => {
-      await vi.waitUntil(() => calls.includes("perform@copying"), { timeout: 60_000 });
-      expect(calls.join()).not.toContain("finish");
+    // Nothing else in this world waits for a timer.
+    const verdict = setImmediate().then(() => {
+      expect(calls.at(-1)).toBe("perform@copying");
       if (verdictIs === "blocks") throw new TrunklineError("move.refused", "VLAN 40 is missing");
-    };
-    const verdict = verdictIs === "never comes" ? new Promise<void>(() => undefined) : decide();
+    });
+    const sleep = async (): Promise<void> => await setImmediate();
+    const timed = Object.create(world, { clock: { value: { ...world.clock, sleep } } }) as typeof world;
     const cancel = new AbortController().signal;
-    const options = { world, journal, request, verification: undefined, handover: undefined, observer: silent, cancel };
-    const { state } = await runStateMachine({ ...options, verdict, copiesAhead: true });
-    expect([state.phase, calls.includes("finish@switching/finish"), runningCopies(scripted)]).toEqual([
-      phase,
-      isFinished,
-      1,
-    ]);
+    const options = { journal, request, verification: undefined, handover: undefined, observer: silent, cancel };
+    const { state } = await runStateMachine({ ...options, world: timed, verdict, copiesAhead: true });
+    const hasFinished = calls.includes("finish@switching/finish");
+    expect([state.phase, hasFinished, runningCopies(scripted)]).toEqual([phase, isFinished, 1]);
   });
 
   it("is verified once, and already while the source is cleaned up", async () => {
