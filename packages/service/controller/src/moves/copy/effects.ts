@@ -32,15 +32,15 @@ export interface EffectOptions {
   /** The VM's definition before the move; absent if another process started the move. */
   readonly before?: DefinitionBefore;
   readonly observer?: MoveObserver;
-  /** The checks that still run. A rejection ends the move. */
-  readonly verdict?: Promise<void> | undefined;
-  /** True if the copy outlasts these checks, so that only the switch-over waits for them. Otherwise Perform does. */
-  readonly copiesAhead?: boolean;
+  /** Work that runs beside Begin and Prepare. Default: the start of the verification. A rejection ends the move. */
+  readonly beforeCopy?: Promise<unknown>;
+  /** Checks that the copy outlasts, so that only the switch-over waits for them. A rejection ends the move. */
+  readonly verdict?: Promise<unknown> | undefined;
 }
 
 export class EffectRunner {
   readonly #verdict: EffectOptions["verdict"];
-  readonly #copiesAhead: boolean;
+  readonly #beforeCopy: EffectOptions["beforeCopy"];
   readonly #observer: MoveObserver | undefined;
   readonly #world: World;
   readonly #journal: Journal;
@@ -60,10 +60,10 @@ export class EffectRunner {
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
 
-  constructor({ world, journal, request, verification, before, observer, verdict, copiesAhead }: EffectOptions) {
+  constructor({ world, journal, request, verification, before, observer, beforeCopy, verdict }: EffectOptions) {
     this.#observer = observer;
     this.#verdict = verdict;
-    this.#copiesAhead = copiesAhead === true;
+    this.#beforeCopy = beforeCopy ?? verification;
     this.#world = world;
     this.#journal = journal;
     this.#request = request;
@@ -85,11 +85,7 @@ export class EffectRunner {
       case "prepare":
         return await this.#call("prepare", { kind: "prepared" }, async () => {
           await this.#openedTransfer.prepare(signal);
-          await Promise.all([
-            this.#copiesAhead ? undefined : this.#verdict,
-            this.#verification,
-            this.#awaitPorts(signal),
-          ]);
+          await Promise.all([this.#beforeCopy, this.#awaitPorts(signal)]);
         });
       case "perform":
         return await this.#call("perform", { kind: "performed" }, async () => await this.#perform(signal));
@@ -197,7 +193,7 @@ export class EffectRunner {
 
   /** The permit follows only a Perform that has succeeded, and so never precedes the verdict. */
   async #perform(signal: AbortSignal): Promise<void> {
-    if (!this.#copiesAhead || this.#verdict === undefined) return await this.#openedTransfer.perform(signal);
+    if (this.#verdict === undefined) return await this.#openedTransfer.perform(signal);
     let refusal: unknown;
     this.awaitsVerdict = true;
     this.#verdict.then(

@@ -67,7 +67,7 @@ describe("a migration", () => {
     const timed = Object.create(world, { clock: { value: { ...world.clock, sleep } } }) as typeof world;
     const cancel = new AbortController().signal;
     const options = { journal, request, verification: undefined, handover: undefined, observer: silent, cancel };
-    const { state } = await runStateMachine({ ...options, world: timed, verdict, copiesAhead: true });
+    const { state } = await runStateMachine({ ...options, world: timed, verdict });
     const hasFinished = calls.includes("finish@switching/finish");
     expect([state.phase, hasFinished, runningCopies(scripted)]).toEqual([phase, isFinished, 1]);
   });

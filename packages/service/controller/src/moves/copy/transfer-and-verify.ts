@@ -47,9 +47,6 @@ export async function transferAndVerify(
     hasCheckpoints,
     onSourceOnly: lostSnapshots(facts).map(({ name }) => name),
   });
-  const verdict = refuseIfBlocked(judged);
-  // Prevents an unhandled rejection before Prepare has ended.
-  verdict.catch(() => undefined);
   const isIdle = request.guest !== undefined;
   const opened = openHandover(world, request, facts.vm);
   const handover = typeof opened === "string" ? undefined : opened;
@@ -66,14 +63,16 @@ export async function transferAndVerify(
     : Promise.all([startVerification(world, judged, never), ready] as const).then(([started]) =>
         followedBy(started, async () => await Promise.all([removeHandover(), readArrival()])),
       );
+  const checked = Promise.all([refuseIfBlocked(judged), verification]);
+  // Prevents an unhandled rejection before Prepare has ended.
+  checked.catch(() => undefined);
   try {
     const run = await runStateMachine({
       world,
       journal,
       request,
       verification,
-      verdict,
-      copiesAhead: judged.late !== undefined && outlastsListening(judged),
+      ...(outlastsListening(judged) ? { beforeCopy: ready, verdict: checked } : { beforeCopy: checked }),
       before,
       handover,
       observer,
@@ -117,8 +116,8 @@ export async function transferAndVerify(
 }
 
 /** Post-copy would let the guest leave before the copy has ended. */
-const outlastsListening = ({ request, predicted }: JudgedMove): boolean =>
-  request.plan?.postCopy === undefined && (predicted.ranges?.totalMs.low ?? 0) >= listenMs;
+const outlastsListening = ({ request, predicted, late }: JudgedMove): boolean =>
+  late !== undefined && request.plan?.postCopy === undefined && (predicted.ranges?.totalMs.low ?? 0) >= listenMs;
 
 /** @throws move.refused. */
 async function refuseIfBlocked({ late }: JudgedMove): Promise<void> {

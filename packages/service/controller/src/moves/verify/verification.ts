@@ -60,7 +60,7 @@ export async function startVerification(
   const remarks = opened === undefined || "end" in opened ? [] : [opened];
   const pings = new NetworkWatch(world, request, early.vm);
   const listener = session === undefined ? pings : withPings(session, pings);
-  // If the late checks fail, the migration ends before its copy.
+  // If the late checks fail, the migration ends before its switch-over.
   const facts = (await late?.catch(() => undefined))?.facts ?? early;
   const learn = async (until: AbortSignal): Promise<Learning> =>
     await watchLearning(world, facts.fabric, withConnectedNics(facts.vm), request.target, until);
