@@ -5,7 +5,7 @@
 import type { OperationId } from "@trunkline/api";
 import type { ValueChange, VmObservation } from "@trunkline/model";
 import type { AuditEntry, Clock } from "@trunkline/ports";
-import type { ApiRequest } from "./call.ts";
+import type { ApiRequest } from "./api-request.ts";
 import { httpLimits } from "./limits.ts";
 import type { Caller } from "./auth/credentials.ts";
 

@@ -4,7 +4,7 @@ import type { OperationId, Operations, ReadInputOf, ReplyOf } from "@trunkline/a
 import type { AlarmMail, ConfigValue, LiveConfig } from "@trunkline/config";
 import type { ControlPlane } from "@trunkline/controller";
 import type { ClaimRules, Clock, LoginProvider, Random, Store } from "@trunkline/ports";
-import type { FastifyReply, FastifyRequest } from "fastify";
+import type { FastifyReply } from "fastify";
 import type { ActionNote } from "./audit-trail.ts";
 import type { Caller } from "./auth/credentials.ts";
 import type { Consoles } from "./consoles.ts";
@@ -18,9 +18,6 @@ export interface ProviderAccess {
   readonly provider: LoginProvider;
   readonly rules: ClaimRules;
 }
-
-/** What rights, validation and audit read from a request, whether it came by HTTP or from this process. */
-export type ApiRequest = Pick<FastifyRequest, "id" | "params" | "query" | "body" | "headers" | "protocol">;
 
 export interface Call<Id extends OperationId> {
   readonly params: ReadInputOf<Id, "params">;

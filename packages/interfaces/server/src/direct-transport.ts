@@ -12,7 +12,7 @@ import { assert } from "@trunkline/model";
 import type { ActionNote } from "./audit-trail.ts";
 import type { Caller } from "./auth/credentials.ts";
 import { refusalFor } from "./auth/rights.ts";
-import type { ApiRequest } from "./call.ts";
+import type { ApiRequest } from "./api-request.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { refusalOf } from "./problems.ts";
 import type { Refusal } from "./problems.ts";

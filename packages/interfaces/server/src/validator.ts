@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Operation } from "@trunkline/api";
-import type { ApiRequest } from "./call.ts";
+import type { ApiRequest } from "./api-request.ts";
 import { validationMessages } from "./validation-messages.ts";
 
 export class SchemaMismatch extends Error {

@@ -2,7 +2,7 @@ import { isInScope, scopeOf } from "@trunkline/api";
 import type { Operation, OperationId } from "@trunkline/api";
 import { TrunklineError, commandLine, mayAct } from "@trunkline/model";
 import type { Scope } from "@trunkline/model";
-import type { ApiRequest } from "../call.ts";
+import type { ApiRequest } from "../api-request.ts";
 import type { Identity } from "./caller.ts";
 import type { Caller } from "./credentials.ts";
 
