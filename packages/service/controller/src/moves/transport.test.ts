@@ -108,7 +108,7 @@ it("a running copy corrects a prediction that assumed the wrong compression", as
 });
 
 it("a test of the path that fails neither stops a migration nor changes its transport", async () => {
-  const testPath = vi.fn(async () => await Promise.reject(new TrunklineError("host.failed", "no python3")));
+  const testPath = vi.fn<() => Promise<never>>().mockRejectedValue(new TrunklineError("host.failed", "no python3"));
   const reports = await thereAndBack({ compressionRatio: 4 }, [], "service", {}, { testPath });
   expect([kindsOf(reports), testPath.mock.calls.length]).toEqual([["zstd", "zstd"], 2]);
 });
