@@ -92,7 +92,8 @@ it("a first migration finds a slow link behind fast cards, and compresses for it
   onTestFinished(async () => await lab.limitLink(source, "eno2", undefined));
   const before = await content();
   const { outcome, predicted, measured } = await migrate("app1", target, "--state", join(folder, "fresh"));
-  expect([outcome, predicted?.transport?.kind, await content()]).toEqual(["completed", "relay", before]);
+  expect([outcome, await content()]).toEqual(["completed", before]);
+  expect(predicted?.transport?.reason).toContain("is the bottleneck, and both hosts have idle processors");
   expect(Number(/(\d+) Mbit\/s \(measured\)/.exec(predicted?.basis ?? "")?.[1]) / 96).toBeCloseTo(1, 0);
   expect(measured?.savedByCompressionMs).toBeGreaterThan(0);
 });

@@ -440,6 +440,8 @@ export class MoveQueue {
       running.succeeds = mayFollow ? success.promise : undefined;
       if (mayFollow && hasArrived) rates.release(request.id);
       if (mayFollow && hasHeldSlot) this.pump();
+      // The next move returns to the queue, because finding out the result may take long.
+      if (!mayFollow && !hasHeldSlot) success.resolve(false);
     };
     const observer: MoveObserver = {
       ...events,
