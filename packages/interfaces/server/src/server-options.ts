@@ -1,4 +1,4 @@
-/** What a server needs from the controller, the store and the configuration. */
+/** Options of the dispatcher and of the web server. */
 import type { ControlPlane, AnsweredRequest } from "@trunkline/controller";
 import type { Store, Clock, Random, CredentialRecord } from "@trunkline/ports";
 import type { FastifyBaseLogger } from "fastify";

@@ -1,6 +1,6 @@
 /**
- * Runs one of the Python programs of this folder on a host, where nothing is installed. The source and all messages
- * travel on standard input and output, which other users cannot read. runtime.py is the other end.
+ * Runs one of the Python programs of this folder on a host without installing it. Its source and all messages
+ * are sent over standard input and output, which other users cannot read. runtime.py is the other end.
  */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";

@@ -1,4 +1,4 @@
-/** Takes the throw-away VM around the hosts with ordinary migrations, and cancels one of them. */
+/** Migrates the test VM of the drill to each host, and cancels one of these migrations. */
 import { openPortsFix } from "@trunkline/migration";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, DrillHost, ErrorCode, HostName, MoveOptions, MoveReport } from "@trunkline/model";
@@ -155,7 +155,7 @@ function failuresOf({ checks, failure, outcome, source, target, moveId }: MoveRe
   if (blocks.length > 0) return blocks;
   const rule = (failure?.code ?? "host.failed") as ErrorCode;
   const message = `the migration from ${source} has ended as ${outcome}${failure === null ? "" : `: ${failure.message}`}`;
-  // Before a migration, a firewall that rejects connections looks like a port on which nobody listens yet.
+  // The checks cannot tell a rejected connection from an unused port, so only the failed migration shows the firewall.
   const [, address] = /unable to connect to server at '(.+):\d+'/.exec(message) ?? [];
   const fix =
     address === undefined

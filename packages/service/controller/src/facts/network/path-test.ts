@@ -16,7 +16,7 @@ interface PathQuestion {
   readonly mayTest: boolean;
 }
 
-/** Never rejects. Beside a running copy, a test would measure only what the copy leaves. */
+/** Never rejects. No test starts while either host migrates in the same direction, because the rate would be too low. */
 export async function pathTestOf(
   world: InformedWorld,
   { facts, maxRateBps, alongside, mayTest }: PathQuestion,

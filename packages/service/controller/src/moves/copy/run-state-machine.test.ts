@@ -55,16 +55,19 @@ describe("a migration", () => {
   it.each([
     ["passes", "completed", true],
     ["blocks", "refused", false],
+    ["never comes", "refused", false],
   ])("whose copy ends before a verdict that %s is %s", async (verdictIs, phase, isFinished) => {
     const scripted = scriptedWorld();
     const { world, journal, request, calls } = scripted;
     // Nothing else in this world waits for a timer.
-    const verdict = setImmediate().then(() => {
+    const verdict = setImmediate().then(async () => {
       expect(calls.at(-1)).toBe("perform@copying");
       if (verdictIs === "blocks") throw new TrunklineError("move.refused", "VLAN 40 is missing");
+      if (verdictIs === "never comes") await new Promise(() => undefined);
     });
     const sleep = async (): Promise<void> => await setImmediate();
-    const timed = Object.create(world, { clock: { value: { ...world.clock, sleep } } }) as typeof world;
+    const deadline = (ms: number): AbortSignal => AbortSignal.timeout(ms);
+    const timed = Object.create(world, { clock: { value: { ...world.clock, sleep, deadline } } }) as typeof world;
     const cancel = new AbortController().signal;
     const options = { journal, request, verification: undefined, handover: undefined, observer: silent, cancel };
     const { state } = await runStateMachine({ ...options, world: timed, verdict });
