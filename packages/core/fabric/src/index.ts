@@ -57,7 +57,7 @@ export * from "./load/traffic-routes.ts";
 export { withManagedCluster } from "./managed/managed-cluster.ts";
 export type { ManagedFabric } from "./managed/managed-cluster.ts";
 export { managedNicChecks } from "./managed/nic-checks.ts";
-export { pendingText } from "./managed/nic-places.ts";
+export { isInternal, networkNamed, pendingText, tagsOfNic } from "./managed/nic-places.ts";
 export * from "./managed/teaming.ts";
 export * from "./migration-path.ts";
 export { networkLinks } from "./network-links.ts";

@@ -65,6 +65,7 @@ export * from "./managed/checks.ts";
 export * from "./managed/disks.ts";
 export * from "./managed/ha-group.ts";
 export * from "./managed/machine.ts";
+export * from "./managed/node-networks.ts";
 export * from "./managed/predict.ts";
 export * from "./managed/processor.ts";
 export * from "./network/network-impact.ts";

@@ -81,6 +81,8 @@ export interface ManagerReading {
 
 export interface ManagedHost {
   readonly name: HostName;
+  /** The IP address of a Proxmox node in its cluster. */
+  readonly address?: string;
   /**
    * Why the manager has no current data of the host. Its values and its VMs are then the last known ones. This never
    * proves that the host is off. Absent: the host answers.

@@ -31,7 +31,7 @@ export interface TrafficHistory {
   readonly sampledAtMs: number;
   readonly samplesPerSlot: number;
   readonly slots: readonly { readonly startMs: number; readonly samples: number }[];
-  /** libvirt's counters at the last samples, in bits per second. */
+  /** The counters of the NICs at the last samples, in bits per second. */
   readonly counted: readonly (readonly [sent: number, received: number])[];
   readonly peers: readonly PeerHistory[];
 }

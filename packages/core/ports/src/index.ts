@@ -55,3 +55,4 @@ export { silentLog } from "./service-log.ts";
 export type { ServiceLog } from "./service-log.ts";
 export { sharedLimits } from "./limits.ts";
 export * from "./deferred.ts";
+export type * from "./node-login.ts";

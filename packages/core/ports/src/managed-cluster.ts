@@ -2,6 +2,7 @@
 import { TrunklineError, managerProductNames } from "@trunkline/model";
 import type { HostName, ManagedActions, ManagerAccess, ManagerLogin, ManagerReading } from "@trunkline/model";
 import type { Manager, ManagerConnector } from "./manager.ts";
+import type { NodeLogins } from "./node-login.ts";
 
 export interface AddedManager {
   readonly name: string;
@@ -10,6 +11,8 @@ export interface AddedManager {
   /** Name of the user or token. */
   readonly user: string;
   readonly allows: ManagedActions;
+  /** Absent: Trunkline does not log in to the nodes. */
+  readonly sshUser?: string | undefined;
   readonly addedAt: string;
   /** Hosts of the last reading. A controller that starts while the manager is silent knows only these names. */
   readonly hosts: readonly HostName[];
@@ -41,6 +44,8 @@ export interface ManagedCluster {
   /** The last reading, even if the manager is silent now. */
   readonly reading: ManagerReading | undefined;
   readonly silence: ManagerSilence | undefined;
+  /** Absent if the manager has no `sshUser`. */
+  readonly logins?: NodeLogins | undefined;
   /** @throws the errors of `ManagerRegistry.login`. */
   manager(): Manager;
   /**

@@ -20,6 +20,7 @@ import type {
   ManagerRights,
   VmPlace,
 } from "@trunkline/model";
+import type { NodeAccess, NodeLogin } from "./node-login.ts";
 
 export interface ManagerConnector {
   /**
@@ -31,6 +32,8 @@ export interface ManagerConnector {
   open(access: ManagerAccess, login: ManagerLogin): Manager;
   /** Reads the cluster once, and returns the manager's answers without secrets, as the text of a file. */
   record(access: ManagerAccess, login: ManagerLogin, signal: AbortSignal): Promise<string>;
+  /** Does not connect. Absent: the nodes have no ssh, because they are simulated. */
+  openNode?(access: NodeAccess): NodeLogin;
 }
 
 export interface Manager {

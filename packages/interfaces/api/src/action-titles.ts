@@ -21,6 +21,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "power-controls.add": "Add power control",
   "power-controls.remove": "Remove power control",
   "managers.add": "Add manager",
+  "managers.ssh": "Change the ssh login to nodes",
   "managers.remove": "Remove manager",
   "maintenance.change": "Change maintenance mode",
   "quarantine.change": "Change quarantine",

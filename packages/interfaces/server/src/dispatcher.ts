@@ -147,6 +147,7 @@ const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   "compatibility.show",
   "compatibility.baseline",
   "managers.add",
+  "managers.ssh",
   "managers.record",
 ]);
 

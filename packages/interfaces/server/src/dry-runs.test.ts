@@ -118,6 +118,7 @@ const cases: { readonly [Id in ActionId]: Case<Id> } = {
     refusal: "usage.invalid",
     input: { body: { url: "https://pve.test:8006", login: { kind: "token", token: "a@pve!b=c" } } },
   },
+  "managers.ssh": { refusal: "manager.unknown", input: { params: { name: "pve" }, body: { user: "root" } } },
   "managers.remove": { refusal: "manager.unknown", input: { params: { name: "pve" } } },
   "rules.add": { input: { body: { name: "apart", kind: "apart", vms: ["vm-00001", "vm-00003"] } } },
   "rules.change": { input: { params: { name: "apart" }, body: { isEnabled: false } } },

@@ -136,6 +136,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       test: refuse,
       remove: refuse,
       record: refuse,
+      setSshUser: refuse,
     },
   };
 }

@@ -53,9 +53,9 @@ export class Administrator {
     await this.runs("switch", "add", "sw", "--ssh-user", "root");
   }
 
-  async startController(): Promise<void> {
+  async startController(more: object = {}): Promise<void> {
     const file = join(this.#folder, "config.json");
-    writeFileSync(file, JSON.stringify(settings));
+    writeFileSync(file, JSON.stringify({ ...settings, ...more }));
     const words = ["serve", "--detach", "--port", "0", "--config", file];
     // With slow hosts the command may stop waiting, while the controller goes on starting.
     if ((await this.tries(...words)).exitCode !== 0) await this.runs(...words);

@@ -18,7 +18,7 @@ export interface NetworkGaps {
 }
 
 export function networkVerdict(index: FabricIndex, gaps: NetworkGaps = {}): StatusVerdict {
-  const findings = checkFabric(index);
+  const findings = unsettledFindings(checkFabric(index), index, gaps.matrix);
   const critical = findings.filter(isCriticalFinding).length;
   const gap = gapOf(index, findings, gaps);
   if (critical > 0)
@@ -60,6 +60,17 @@ function gapOf(
   const assumed = ends.filter((end) => index.port(end)?.knowledge === "assumed" && index.port(end)?.isRouted !== true);
   if (assumed.length > 0) return `the VLANs of ${listText(assumed.map(endName))} are only assumed`;
   return uncertaintyOf(findings);
+}
+
+/** Leaves out the doubts about the unknown switch ports of Proxmox nodes, if packets have tested all their networks. */
+export function unsettledFindings<One extends Pick<Finding, "rule" | "certainty">>(
+  findings: readonly One[],
+  index: FabricIndex,
+  matrix: NetworkMatrix | undefined,
+): readonly One[] {
+  if (matrix?.networks.some(({ manager }) => manager !== undefined) !== true || !provesAll(matrix, index))
+    return findings;
+  return findings.filter(({ rule, certainty }) => rule !== "vlan-path" || certainty !== "unknown");
 }
 
 /** Returns the networks that a host lacks although VMs may need them there. */

@@ -53,6 +53,15 @@ export function placeOf({ product }: ManagerReading, network: string, tag: numbe
   return { network, ...(product === "proxmox" && { attachment: { bridge: network, ...defined({ vlan: tag }) } }) };
 }
 
+/** Returns the tags of a NIC; undefined stands for none. A guest with very many VLANs has only its own tag listed. */
+export function tagsOfNic({ tag, trunks = [] }: Pick<ManagedNic, "tag" | "trunks">): {
+  readonly tags: readonly (number | undefined)[];
+  readonly isListed: boolean;
+} {
+  const isListed = trunks.length <= limits.nicTrunkVlans;
+  return { tags: [...new Set([tag, ...(isListed ? trunks : [])])], isListed };
+}
+
 export function vlansOfNic(index: FabricIndex, reading: ManagerReading, host: ManagedHost, nic: ManagedNic): NicVlans {
   const unknown = (why: string): NicVlans => ({ vlans: [], unknown: why });
   if (nic.unknown !== undefined) return unknown(nic.unknown);
@@ -64,13 +73,11 @@ export function vlansOfNic(index: FabricIndex, reading: ManagerReading, host: Ma
   const isNicTagging = tag !== undefined || trunks.length > 0;
   if (network.vlan !== networkVlan.all && isNicTagging)
     return unknown(`the NIC has a VLAN of its own inside the VLAN of ${network.name}`);
-  const isListed = trunks.length <= limits.nicTrunkVlans;
+  const { tags: ofNic, isListed } = tagsOfNic({ ...nic, trunks });
   const isTrunkGroup = reading.product === "vsphere" && network.vlan === networkVlan.all;
   if (isTrunkGroup && (trunks.length === 0 || !isListed))
     return unknown(`${network.name} passes several VLANs, among which the guest chooses`);
-  const tags = isTrunkGroup
-    ? trunks.map((own) => (own === networkVlan.untagged ? undefined : own))
-    : [...new Set([tag, ...(isListed ? trunks : [])])];
+  const tags = isTrunkGroup ? trunks.map((own) => (own === networkVlan.untagged ? undefined : own)) : ofNic;
   const found = tags.map((own) => {
     const place = placeOf(reading, network.name, own);
     const fixed = network.vlan === networkVlan.all || network.vlan === networkVlan.untagged ? own : network.vlan;

@@ -2,12 +2,14 @@
  * Checks a migration in the cluster of a manager. Devices are left to the manager, and on vSphere also storage and
  * processors. Its verdict is the rule `manager-check`.
  */
-import { indexFabric, managedNicChecks } from "@trunkline/fabric";
+import { indexFabric } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { managerProductNames, memoryText } from "@trunkline/model";
 import type { CheckResult, HostName, ManagedVm, ManagerReading, NetworkReport } from "@trunkline/model";
 import { worstFirst } from "../checks/checks.ts";
 import { networkImpact } from "../network/network-impact.ts";
+import { checkManagedNics, networksOfNodeNic } from "./node-networks.ts";
+import type { NodeTests } from "./node-networks.ts";
 
 export interface ManagedNetworkFacts {
   readonly reading: ManagerReading;
@@ -17,6 +19,7 @@ export interface ManagedNetworkFacts {
   /** Contains the cluster of the reading. */
   readonly fabric: Fabric;
   readonly fabricProblem?: string | undefined;
+  readonly tests?: NodeTests | undefined;
 }
 
 export interface ManagedMoveFacts extends ManagedNetworkFacts {
@@ -58,8 +61,8 @@ export function checkManagedNetwork(
   facts: ManagedNetworkFacts,
   bytes: number,
 ): { readonly checks: readonly CheckResult[]; readonly network: NetworkReport } {
-  const { reading, vm, target, fabric, fabricProblem } = facts;
-  const ofNics = managedNicChecks(indexFabric(fabric), reading, vm, target, true);
+  const { reading, vm, target, fabric, fabricProblem, tests } = facts;
+  const ofNics = checkManagedNics({ index: indexFabric(fabric), reading, tests }, vm, target, true);
   const { checks, network } = networkImpact(
     { fabric, fabricProblem, vm: { name: vm.name }, source: vm.host, target },
     { bytes },
@@ -70,8 +73,25 @@ export function checkManagedNetwork(
       ? severity === "block" && problems.some((one) => one.severity === "block" && one.rule === "bridge-present")
       : rule === "vlan-path" &&
         problems.some((one) => one.subject === subject && (severity !== "block" || one.severity === "block"));
-  return { checks: [...ofNics, ...checks.filter((check) => !isRepeated(check) && !isLeftToManager(check))], network };
+  const networks = vm.nics.flatMap((nic) =>
+    networksOfNodeNic(reading, nic).map(({ name, tag }) => ({
+      name: tag === undefined ? name : `VLAN ${tag}`,
+      mac: nic.mac ?? "",
+    })),
+  );
+  const others = checks.filter((one) => !isRepeated(one) && !isLeftToManager(one) && !isSettledByPackets(one, ofNics));
+  return {
+    checks: [...ofNics, ...others],
+    network: tests === undefined || networks.length === 0 ? network : { ...network, networks },
+  };
 }
+
+/** True for a doubt about switch ports, if the checks of the NICs have a result from packets and leave nothing open. */
+export const isSettledByPackets = ({ rule, severity }: CheckResult, checks: readonly CheckResult[]): boolean =>
+  rule === "vlan-path" &&
+  severity === "unknown" &&
+  checks.some((one) => one.rule === "vlan-heard") &&
+  checks.every((one) => one.severity !== "unknown" || !one.rule.startsWith("vlan-"));
 
 /** The manager chooses the migration network. If that network fails, the VM stays where it is. */
 export const isLeftToManager = ({ rule, severity }: CheckResult): boolean =>

@@ -26,6 +26,21 @@ export interface PlacedVm {
   readonly host: HostName;
 }
 
+/** What the matrix needs to know of a VM or a container. */
+export interface NetworkUser {
+  readonly vm: Pick<VmDescription, "id" | "name"> & { readonly nics: readonly Partial<Pick<VmNic, "mac" | "mtu">>[] };
+  readonly host: HostName;
+}
+
+/** A row of the matrix. */
+export interface TestedNetwork {
+  readonly id: string;
+  readonly label: string;
+  readonly users: readonly NetworkUser[];
+  /** The largest MTU that the definitions of these VMs name. */
+  readonly mtu?: number | undefined;
+}
+
 export interface NicNetwork {
   readonly id: string;
   readonly label: string;
@@ -33,10 +48,8 @@ export interface NicNetwork {
   readonly nic: VmNic;
 }
 
-export interface UsedNetwork extends NicNetwork {
+export interface UsedNetwork extends NicNetwork, TestedNetwork {
   readonly users: readonly PlacedVm[];
-  /** The largest MTU that the definitions of these VMs name. */
-  readonly mtu?: number | undefined;
   /** Returns the reading of a host in which `nic`, which has the names of the first user's host, finds this network. */
   readonly on: <Networking extends HostNetworking>(host: HostName, networking: Networking) => Networking;
 }

@@ -23,6 +23,15 @@ const optionsField = z
   .optional()
   .describe("Ways to continue with a VM that cannot leave. Absent: the VM can leave, or the evacuation is older.");
 
+const staysField = z.array(z.object({ ...vm, why: z.string(), options: optionsField }));
+
+const managerStepField = z
+  .string()
+  .optional()
+  .describe(
+    "How to keep the HA manager of Proxmox VE from placing guests on the node. Absent: the host is no such node.",
+  );
+
 const evacuatedVm = z.object({
   ...vm,
   state: z
@@ -76,6 +85,10 @@ export const evacuationSchema = record("Evacuation", {
     .array(z.string())
     .optional()
     .describe("Running containers, which stay on the host. Absent: none. Events omit it."),
+  stays: staysField
+    .optional()
+    .describe("Containers and stopped VMs that stay on a manager's host. Absent in events, and while VMs migrate."),
+  managerStep: managerStepField,
   movesStopped: z.literal(true).optional().describe("VMs that are off move, too. Absent: they stay."),
   copiesDisks: z
     .literal(true)
@@ -149,7 +162,7 @@ export const planFields = {
     .optional()
     .describe("Directions of links whose load changes, the busiest first. Absent: not calculated."),
   blocked: z.array(blockedVm),
-  stays: z.array(z.object({ ...vm, why: z.string(), options: optionsField })),
+  stays: staysField,
   network: z.array(checkSchema).describe("Effects of all migrations together on the network."),
   unknowns: unknownsField,
 };
@@ -157,6 +170,7 @@ export const planFields = {
 export const evacuationPlanSchema = record("EvacuationPlan", {
   host: hostNameText,
   ...planFields,
+  managerStep: managerStepField,
   waves: z
     .array(z.array(plannedMoveSchema))
     .describe("The migrations of one wave run in parallel. The waves run one after the other."),

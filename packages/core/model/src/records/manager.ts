@@ -24,6 +24,20 @@ export interface HostManager extends RecordOf<typeof hostManagerSchema> {}
 
 const remark = z.object({ message: z.string(), fix: z.string().optional() });
 
+const nodeLogin = z.object({
+  host: hostNameText,
+  address: z.string().nullable().describe("null: the manager does not tell it."),
+  state: z.enum(["works", "failed", "not-tried"]),
+  why: z.string().nullable().describe("Reason why the login has failed."),
+  fix: z.string().nullable(),
+});
+export interface NodeLoginStatus extends RecordOf<typeof nodeLogin> {}
+
+export const sshUserSchema = z
+  .string()
+  .regex(/^[A-Za-z_][\w.-]{0,31}$/, "use the name of a user, such as root")
+  .describe("User for ssh logins to the nodes of Proxmox VE, which allow packet tests and samples of the traffic.");
+
 export const managerStatusSchema = record("Manager", {
   name: z.string(),
   product,
@@ -41,6 +55,10 @@ export const managerStatusSchema = record("Manager", {
   vms: z.number().nullable().describe("null: not read yet."),
   isBalancing: z.boolean().nullable().describe("DRS or `ha-auto-rebalance` moves VMs. null: not read yet."),
   remarks: z.array(remark).describe("Parts of the cluster that could not be read or are not understood."),
+  ssh: z
+    .object({ user: z.string(), nodes: z.array(nodeLogin) })
+    .optional()
+    .describe("The ssh login to the nodes. Absent: there is none, so no packets are sent."),
 });
 export interface ManagerStatus extends RecordOf<typeof managerStatusSchema> {}
 

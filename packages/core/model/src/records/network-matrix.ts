@@ -22,19 +22,23 @@ const cell = z.object({
     .boolean()
     .optional()
     .describe("For an unknown state: must rules let no VM of this network come to the host or leave it."),
+  isOtherCluster: z.boolean().optional().describe("The network belongs to another cluster than the host."),
 });
 export interface MatrixCell extends RecordOf<typeof cell> {}
 
 const row = z.object({
   id: z.string().describe("`migration` for the migration network."),
   label: z.string(),
+  manager: z.string().optional().describe("The manager whose nodes have this network. Absent: libvirt hosts."),
   vms: z.array(z.string()).describe("Names of the running and paused VMs in the network."),
   cells: z.array(cell).describe("In the order of `hosts`."),
 });
 export interface MatrixRow extends RecordOf<typeof row> {}
 
 export const networkMatrixSchema = record("NetworkMatrix", {
-  hosts: z.array(hostNameText).describe("The libvirt hosts that are not in standby."),
+  hosts: z
+    .array(hostNameText)
+    .describe("The libvirt hosts that are not in standby, and the Proxmox nodes with an ssh user."),
   networks: z.array(row),
   readiness: z
     .array(z.object({ host: hostNameText, testedAt: timestamp, checks: z.array(checkSchema) }))

@@ -23,7 +23,7 @@ const sampling = z.object({
   explainedRatio: z
     .number()
     .nullable()
-    .describe("Traffic of the measured peers, divided by libvirt's counters. null: unknown, or the VM is idle."),
+    .describe("Traffic of the measured peers, divided by the counters of the NICs. null: unknown, or the VM is idle."),
 });
 export interface VmSampling extends RecordOf<typeof sampling> {}
 

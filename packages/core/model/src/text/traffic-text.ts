@@ -46,7 +46,7 @@ export function samplingText({ notMeasured, explainedRatio }: Omit<VmSampling, "
   if (notMeasured !== null) return `not measured: ${notMeasured}`;
   return explainedRatio === null
     ? "measured; there is hardly any traffic"
-    : `measured; the peers explain ${ratioText(explainedRatio)} of libvirt's counters`;
+    : `measured; the peers explain ${ratioText(explainedRatio)} of the counted traffic`;
 }
 
 export const protocolText = ({ protocol, group }: FoundGateway): string =>

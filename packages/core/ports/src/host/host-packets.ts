@@ -85,6 +85,8 @@ export interface GuestAddress {
 
 export interface SampledNic {
   readonly mac: string;
+  /** The host's end of the NIC. Default: the device that has libvirt's address for this NIC. */
+  readonly device?: string | undefined;
   /** A power of two. On average, one header is read for this many bytes. */
   readonly bytesPerSample: number;
   /** Also listens for the hellos of VRRP, HSRP and GLBP that reach the NIC. */

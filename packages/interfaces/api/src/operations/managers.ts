@@ -1,5 +1,11 @@
 import { z } from "zod";
-import { managedActionsSchema, managerStatusSchema, managerTestSchema, record } from "@trunkline/model/records";
+import {
+  managedActionsSchema,
+  managerStatusSchema,
+  managerTestSchema,
+  record,
+  sshUserSchema,
+} from "@trunkline/model/records";
 import { limits } from "../limits.ts";
 import { plainText } from "../names.ts";
 import { operationsOf } from "../operation.ts";
@@ -33,6 +39,7 @@ const addBody = z.strictObject({
     .describe("SHA-256 of the certificate. Required unless a known authority has signed the certificate."),
   cluster: plainText(limits.nameChars).optional().describe("Required if a vCenter has several clusters."),
   allows: managedActionsSchema.max(1).default([]).describe("Default: read only."),
+  sshUser: sshUserSchema.optional(),
 });
 
 const identity = record("ManagerIdentity", {
@@ -92,6 +99,17 @@ export const managerOperations = operationsOf({
     params,
     answers: { 200: managerTestSchema },
     errors: ["manager.unknown", ...readErrors],
+  },
+  "managers.ssh": {
+    method: "PUT",
+    path: "/api/v1/managers/:name/ssh",
+    role: "admin",
+    acts: "without-key",
+    summary: "Sets or removes the user for ssh logins to the nodes of Proxmox VE, and tries each login.",
+    params,
+    body: z.strictObject({ user: sshUserSchema.nullable() }),
+    answers: { 200: managerStatusSchema },
+    errors: ["manager.unknown", "manager.busy", "usage.invalid"],
   },
   "managers.record": {
     method: "GET",

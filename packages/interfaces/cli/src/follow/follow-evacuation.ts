@@ -14,7 +14,8 @@ export interface EvacuationRequest {
 
 interface FollowOptions extends ListOptions {
   readonly waits: boolean;
-  readonly plan: Pick<EvacuationPlan, "waves" | "predictedMs"> & Partial<Pick<EvacuationPlan, "stays" | "blocked">>;
+  readonly plan: Pick<EvacuationPlan, "waves" | "predictedMs"> &
+    Partial<Pick<EvacuationPlan, "blocked" | "stays" | "managerStep">>;
 }
 
 export async function followEvacuation(
@@ -60,6 +61,8 @@ export async function followEvacuation(
   }).finally(() => printer.end());
   // Events lack the containers that stay, and the advice for the guests of a manager.
   if (ended.state !== "cancelled")
-    return waits && [plan.stays, plan.blocked].some((left = []) => left.length > 0) ? await read(ended) : ended;
+    return waits && (plan.managerStep !== undefined || [plan.stays, plan.blocked].some((left = []) => left.length > 0))
+      ? await read(ended)
+      : ended;
   throw new TrunklineError("move.cancelled", `the evacuation of ${ended.host} was cancelled`);
 }

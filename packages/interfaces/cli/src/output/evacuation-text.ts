@@ -20,6 +20,7 @@ export function planText(plan: EvacuationPlan, verbose = false): Lines {
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
   if (count > 0) lines.push("  the targets are chosen for the present load, and may still change");
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
+  if (plan.managerStep !== undefined) lines.push(`  ${plan.managerStep}`);
   return [...lines, ...planSummaryLines(plan, verbose)];
 }
 
@@ -51,7 +52,8 @@ function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): 
   ];
 }
 
-function evacuationText({ host, state, vms, containers = [] }: Evacuation, snapshot?: Snapshot): Lines {
+function evacuationText(evacuation: Evacuation, snapshot?: Snapshot): Lines {
+  const { host, state, vms, containers = [], stays, managerStep } = evacuation;
   const headline = {
     done: snapshot === undefined ? emptyHostText(host) : evacuatedHostText(host, snapshot),
     running: `${host} is being evacuated`,
@@ -75,10 +77,10 @@ function evacuationText({ host, state, vms, containers = [] }: Evacuation, snaps
       : [];
   const cutOff = vms.filter(({ reached }) => reached === false).map(({ name }) => name);
   const first = cutOff.length === 0 ? [] : [`${colours.red("unreachable")} on their new host: ${cutOff.join(", ")}`];
-  const left = containers.map(
-    (name) => `  stays     ${name}: this container still runs on ${host}; move it with Proxmox VE`,
-  );
-  return [...first, headline, ...lines, ...left, ...next];
+  const left =
+    stays?.flatMap((vm) => [`  stays     ${vm.name}: ${vm.why}`, ...optionLines(vm)]) ??
+    containers.map((name) => `  stays     ${name}: this container still runs on ${host}`);
+  return [...first, headline, ...lines, ...left, ...(managerStep === undefined ? [] : [`  ${managerStep}`]), ...next];
 }
 
 /** The result of `maintenance enter`, with the command that ends it. */

@@ -1,4 +1,4 @@
-import { countText, managerProductNames, tableLines } from "@trunkline/model";
+import { commandLine, countText, managerProductNames, tableLines } from "@trunkline/model";
 import type { ManagerStatus, ManagerTest } from "@trunkline/model";
 import { ago } from "./units.ts";
 import type { Lines } from "./lines.ts";
@@ -23,10 +23,23 @@ export const managerListText = (managers: readonly ManagerStatus[], now: string)
 const withFix = (message: string, fix: string | null | undefined): readonly string[] =>
   typeof fix === "string" ? [message, `  ${fix}`] : [message];
 
-export const managerNotes = ({ name, why, fix, remarks }: ManagerStatus): readonly string[] => [
+export const managerNotes = ({ name, why, fix, remarks, ssh }: ManagerStatus): readonly string[] => [
   ...(why === null ? [] : withFix(`${name} cannot be read, so its data is old: ${why}`, fix)),
   ...remarks.flatMap((remark) => withFix(`${name}: ${remark.message}`, remark.fix)),
+  ...(ssh?.nodes ?? []).flatMap((node) => (node.state === "failed" ? withFix(node.why ?? node.host, node.fix) : [])),
 ];
+
+export function loginLines({ name, product, ssh }: ManagerStatus): readonly string[] {
+  if (product !== "proxmox") return [];
+  if (ssh === undefined)
+    return withFix(
+      "no ssh login, so no packets are sent and no traffic is measured",
+      `add one with: ${commandLine`trunkline manager ssh ${name}`}`,
+    );
+  const working = ssh.nodes.filter(({ state }) => state === "works").length;
+  const next = working > 1 ? "test the VLANs with: trunkline network check" : "a packet test needs two nodes";
+  return [`ssh as ${ssh.user} works on ${working} of ${countText(ssh.nodes.length, "node")}; ${next}`];
+}
 
 export function managerTestText({ manager, cannotMigrate, openUplinks }: ManagerTest, result: string): Lines {
   const { name, cluster, hosts, vms, allows, isBalancing, fingerprint } = manager;
@@ -39,8 +52,9 @@ export function managerTestText({ manager, cannotMigrate, openUplinks }: Manager
     `certificate: ${fingerprint ?? "signed by a known authority"}`,
     ...(allows.length > 0 && cannotMigrate === null ? [] : withFix(`no migrations; ${mayMigrate}`, cannotMigrate?.fix)),
     ...(isBalancing === true ? ["the manager balances the cluster by itself"] : []),
+    ...loginLines(manager),
     ...managerNotes(manager),
-    ...(openUplinks.length === 0
+    ...(openUplinks.length === 0 || manager.ssh !== undefined
       ? []
       : withFix(
           `the switch ports of these uplinks are unknown, so their VLANs cannot be checked: ${uplinks}`,

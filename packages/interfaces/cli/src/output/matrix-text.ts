@@ -1,5 +1,5 @@
 import { countText, grouped, listText, tableLines } from "@trunkline/model";
-import type { MatrixRow, NetworkMatrix } from "@trunkline/model";
+import type { MatrixCell, MatrixRow, NetworkMatrix } from "@trunkline/model";
 import type { Lines } from "./lines.ts";
 
 /** A larger cluster gets one column for each state instead of each host. */
@@ -7,16 +7,20 @@ const hostColumns = 8;
 
 const words = { ok: "ok", missing: "MISSING", unknown: "unknown" } as const;
 
+const wordOf = (cell: MatrixCell | undefined): string =>
+  cell?.isOtherCluster === true ? "–" : words[cell?.state ?? "unknown"];
+
 export function matrixLines({ hosts, networks, readiness }: NetworkMatrix): Lines {
   const columns =
     hosts.length <= hostColumns
-      ? hosts.map((title, at) => ({ title, value: ({ cells }: MatrixRow) => words[cells[at]?.state ?? "unknown"] }))
+      ? hosts.map((title, at) => ({ title, value: ({ cells }: MatrixRow) => wordOf(cells[at]) }))
       : Object.keys(words).map((state) => ({
           title: state.toUpperCase(),
-          value: ({ cells }: MatrixRow) => countText(cells.filter((cell) => cell.state === state).length, "host"),
+          value: ({ cells }: MatrixRow) =>
+            countText(cells.filter((cell) => cell.state === state && cell.isOtherCluster !== true).length, "host"),
         }));
   const open = networks.flatMap(({ label, cells }) =>
-    cells.flatMap((cell) => (cell.state === "ok" ? [] : [{ ...cell, label }])),
+    cells.flatMap((cell) => (cell.state === "ok" || cell.isOtherCluster === true ? [] : [{ ...cell, label }])),
   );
   const reasons = [...grouped(open, ({ host, message, fix }) => `${host} ${message} ${fix}`).values()].flatMap(
     (alike) =>

@@ -18,6 +18,12 @@ export function managerHandlers({ plane }: HandlerContext): HandlersOf<"managers
       status: 200,
       body: await plane.managers.test(params.name, signal),
     }),
+    "managers.ssh": async ({ params: { name }, body: { user }, signal, note }) => {
+      const before = (await plane.managers.list(signal)).find((one) => one.name === name)?.ssh?.user ?? null;
+      const manager = await plane.managers.setSshUser(name, user ?? undefined, signal);
+      note({ subject: name, changes: [{ what: "ssh user", before, after: user }] });
+      return { status: 200, body: manager };
+    },
     "managers.record": async ({ params, signal }) => ({
       status: 200,
       body: { recording: await plane.managers.record(params.name, signal) },

@@ -71,7 +71,9 @@ export function MatrixPanel({
 
 /** A network that no VM needs on a host is no fault there. */
 const stateOf = (cell: MatrixCell | undefined) =>
-  cell?.state === "missing" && cell.vms.length === 0 ? "not needed" : (cell?.state ?? "unknown");
+  cell?.isOtherCluster === true || (cell?.state === "missing" && cell.vms.length === 0)
+    ? "not needed"
+    : (cell?.state ?? "unknown");
 
 function Cell({ cell, isOpen }: { readonly cell: MatrixCell | undefined; readonly isOpen: boolean }) {
   const state = stateOf(cell);

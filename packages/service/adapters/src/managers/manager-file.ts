@@ -19,6 +19,7 @@ const entrySchema = z.object({
   cluster: z.string(),
   user: z.string(),
   allows: z.array(z.enum(["migrate"])),
+  sshUser: z.string().optional(),
   addedAt: z.string(),
   hosts: z.array(z.string().transform(hostName)),
   secret: sealedSchema,

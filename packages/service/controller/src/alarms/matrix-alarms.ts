@@ -21,9 +21,11 @@ export function matrixAlarms(matrix: NetworkMatrix | undefined, others: readonly
         ? alarm.host === host
         : kind === "network-fault" && testedAt === undefined && cutOff.some((vm) => vms.includes(vm)),
     );
-  const gaps = missingNetworks(matrix).filter((gap) => !isReported(gap));
-  const missing = [...grouped(gaps, ({ host }) => host)].flatMap(([host, own]) =>
-    (own.length > limits.alarmsOfHost ? [own] : own.map((gap) => [gap])).flatMap((some) => gapAlarm(host, some)),
+  // The alarms of a manager report the gaps of its nodes, together with the rules that keep HA away from them.
+  const own = matrix && { ...matrix, networks: matrix.networks.filter(({ manager }) => manager === undefined) };
+  const gaps = missingNetworks(own).filter((gap) => !isReported(gap));
+  const missing = [...grouped(gaps, ({ host }) => host)].flatMap(([host, all]) =>
+    (all.length > limits.alarmsOfHost ? [all] : all.map((gap) => [gap])).flatMap((some) => gapAlarm(host, some)),
   );
   const notReady = (matrix?.readiness ?? []).flatMap(({ host, checks }) => {
     const why = checks

@@ -4,7 +4,7 @@
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
-import type { HostChecks, HostNetworking, Known, PathTest, PlacedVm } from "@trunkline/migration";
+import type { HostChecks, HostNetworking, Known, NetworkUser, PathTest } from "@trunkline/migration";
 import type {
   FoundGateway,
   HostName,
@@ -66,7 +66,7 @@ export class Knowledge {
   /** The results of each host's last regular checks that did not pass. */
   readonly hostChecks = new Map<HostName, HostChecks>();
   /** The copies of each VM at the last regular test. Undefined: this process has not tested yet. */
-  testedPlaces: ReadonlyMap<VmId, readonly PlacedVm[]> | undefined;
+  testedPlaces: ReadonlyMap<VmId, readonly NetworkUser[]> | undefined;
   /** Why the disks of a host count as slow. Each measurement replaces the map. */
   slowDisks: ReadonlyMap<HostName, string> = new Map();
   /** The network at its last regular reading, without VMs. */
@@ -139,7 +139,7 @@ export class Knowledge {
     return this.networks.version + this.#hostChecksVersion;
   }
 
-  hasArrivedSinceTest({ vm, host }: PlacedVm): boolean {
+  hasArrivedSinceTest({ vm, host }: NetworkUser): boolean {
     return this.testedPlaces !== undefined && this.testedPlaces.get(vm.id)?.some((one) => one.host === host) !== true;
   }
 

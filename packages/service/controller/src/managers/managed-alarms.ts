@@ -9,6 +9,7 @@ import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { askManagedFabric } from "../network/fabric-view.ts";
 import { networkAlarms } from "./network-alarms.ts";
 import type { Relocation } from "./network-alarms.ts";
+import { nodeTests, testedCluster } from "../knowledge/tested-clusters.ts";
 
 const limits = {
   /** Time for which a change with unknown checks is checked again, because a switch may not have been read yet. */
@@ -29,7 +30,7 @@ export class ManagedAlarms {
   readonly #snapshot: () => Snapshot;
   /** By the manager's name, so that a new login ends no alarm. */
   readonly #histories = new Map<string, History>();
-  readonly #results = new WeakMap<ManagerReading, readonly Alarm[]>();
+  readonly #results = new WeakMap<ManagerReading, { readonly tested: unknown; readonly alarms: readonly Alarm[] }>();
 
   constructor(world: InformedWorld, snapshot: () => Snapshot) {
     this.#world = world;
@@ -63,18 +64,29 @@ export class ManagedAlarms {
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
     const clusters = this.#world.managedClusters?.() ?? [];
     const alarms = await Promise.all(clusters.map(async (cluster) => await this.#ofReading(cluster, signal)));
-    return [...clusters.flatMap(silentManager), ...alarms.flat()];
+    return [...clusters.flatMap(silentManager), ...clusters.flatMap(failedLogins), ...alarms.flat()];
   }
 
-  /** The network is checked once for each reading. The alarms of an old reading stay, because nothing has ended them. */
-  async #ofReading({ added, reading }: ManagedCluster, signal: AbortSignal): Promise<readonly Alarm[]> {
+  /**
+   * The network is checked once for each reading and each packet test. The alarms of an old reading stay, because nothing
+   * has ended them.
+   */
+  async #ofReading(cluster: ManagedCluster, signal: AbortSignal): Promise<readonly Alarm[]> {
+    const { added, reading } = cluster;
+    const nodes = testedCluster(cluster);
+    const tested = nodes && this.#world.knowledge.testedPlaces;
     const history = this.#histories.get(added.name);
     if (reading === undefined || history === undefined) return [];
     const known = this.#results.get(reading);
-    if (known !== undefined) return known;
+    if (known !== undefined && known.tested === tested) return known.alarms;
     try {
       const { fabric } = await askManagedFabric(this.#world, this.#snapshot(), { reading }, signal);
-      const { alarms, harmless } = networkAlarms(fabric, reading, history.relocations);
+      const { alarms, harmless } = networkAlarms(
+        fabric,
+        reading,
+        history.relocations,
+        nodes && nodeTests(this.#world, nodes),
+      );
       const newest = this.#histories.get(added.name);
       for (const vm of harmless.size === 0 ? [] : reading.vms) {
         const { id } = vm;
@@ -85,7 +97,7 @@ export class ManagedAlarms {
         history.relocations.delete(id);
       }
       const all = [...alarms, ...leftLocks(reading, history)];
-      this.#results.set(reading, all);
+      this.#results.set(reading, { tested, alarms: all });
       return all;
     } catch (error) {
       const title = `could not check the network of ${added.name}`;
@@ -108,6 +120,23 @@ function silentManager({ added, reading, silence }: ManagedCluster): readonly Al
       since: silence.since,
     },
   ];
+}
+
+function failedLogins({ added, logins }: ManagedCluster): readonly Alarm[] {
+  return added.hosts.flatMap((host): readonly Alarm[] => {
+    const { state, why, fix } = logins?.statusOf(host) ?? {};
+    if (state !== "failed") return [];
+    const about = { title: `could not log in to ${host}, so no packets are tested there`, since: null, host };
+    return [
+      {
+        id: `not-known:login ${host}`,
+        kind: "not-known",
+        severity: "warning",
+        why: [why, fix].filter(Boolean).join(". "),
+        ...about,
+      },
+    ];
+  });
 }
 
 function leftLocks({ vms, readAt }: ManagerReading, { lockedSince }: History): readonly Alarm[] {

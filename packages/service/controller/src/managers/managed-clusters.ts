@@ -1,8 +1,8 @@
 /** Observes all added managers, and provides their part of the snapshot. */
 import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, HostName, HostObservation } from "@trunkline/model";
-import { refuseManaged, repeat, unlessAborted } from "@trunkline/ports";
-import type { AddedManager, ManagedCluster, Managers, ServiceLog } from "@trunkline/ports";
+import { clusterOfHost, refuseManaged, repeat, unlessAborted } from "@trunkline/ports";
+import type { AddedManager, ManagedCluster, Managers, NodePorts, ServiceLog } from "@trunkline/ports";
 import type { HostState } from "@trunkline/scheduler";
 import { Signal } from "../concurrency/signal.ts";
 import { changesOf } from "../hosts/cluster-changes.ts";
@@ -42,6 +42,9 @@ export class ManagedClusters implements ManagedHosts {
     const refuse = (host: HostName): void => {
       if (!world.declared.has(host)) refuseManaged(view, host);
     };
+    const clusterOf = (host: HostName): ManagedCluster | undefined =>
+      world.declared.has(host) ? undefined : clusterOfHost(view, host);
+    const nodeOf = (host: HostName): NodePorts | undefined => clusterOf(host)?.logins?.portsOf(host);
     this.world =
       world.managers === undefined
         ? world
@@ -50,6 +53,10 @@ export class ManagedClusters implements ManagedHosts {
             hypervisor: (host) => (refuse(host), world.hypervisor(host)),
             software: (host) => (refuse(host), world.software(host)),
             power: (host) => (refuse(host), world.power(host)),
+            network: (host) => (clusterOf(host) === undefined ? world.network(host) : nodeOf(host)?.network),
+            packets: (host) => (clusterOf(host) === undefined ? world.packets(host) : nodeOf(host)?.packets),
+            neighbours: async (host, ...words) =>
+              await (nodeOf(host)?.neighbours(...words) ?? world.neighbours(host, ...words)),
           });
   }
 

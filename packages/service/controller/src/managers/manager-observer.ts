@@ -19,6 +19,7 @@ import type {
 import { haPartners } from "@trunkline/migration";
 import { withoutTakenNames } from "./taken-names.ts";
 import type { TakenNames } from "./taken-names.ts";
+import { ClusterLogins } from "./cluster-logins.ts";
 
 export const managerLimits = {
   /** Time between two readings. Proxmox VE refreshes its values every ten seconds. */
@@ -40,6 +41,7 @@ export class ManagerObserver implements ManagedCluster {
   added: AddedManager;
   reading: ManagerReading | undefined;
   silence: ManagerSilence | undefined;
+  readonly logins: ClusterLogins | undefined;
   readonly #options: ManagerObserverOptions;
   readonly #abortController = new AbortController();
   readonly #fresh: string[] = [];
@@ -50,6 +52,12 @@ export class ManagerObserver implements ManagedCluster {
   constructor(added: AddedManager, options: ManagerObserverOptions) {
     this.added = added;
     this.#options = options;
+    const [{ sshUser: user }, { clock, log, connector }] = [added, options];
+    const open = connector.openNode?.bind(connector);
+    this.logins =
+      user === undefined || open === undefined
+        ? undefined
+        : new ClusterLogins({ user, open, clock, log, reading: () => this.reading });
   }
 
   manager(): Manager {
@@ -79,7 +87,7 @@ export class ManagerObserver implements ManagedCluster {
 
   async close(): Promise<void> {
     this.#abortController.abort();
-    await Promise.all([this.#running, this.#next]);
+    await Promise.all([this.#running, this.#next, this.logins?.close()]);
     await this.#manager?.close();
   }
 
@@ -115,6 +123,7 @@ export class ManagerObserver implements ManagedCluster {
       if (this.reading !== undefined) return;
     }
     this.reading = this.#options.applied(reading);
+    this.logins?.prune();
     this.#remember(
       reading.hosts.map(({ name }) => name),
       reading.peers,

@@ -53,6 +53,7 @@ export class ManagerRequests implements ManagerPlane {
     const { world, managed, moveEvents } = this.#options;
     const { login, allows } = wanted;
     const access = accessOf(await this.identify(wanted.url, signal), wanted);
+    if (wanted.sshUser !== undefined) requireNodes(access);
     const { rights, reading } = await this.#try(access, login, signal);
     if (allows.includes("migrate") && rights.cannotMigrate !== undefined) {
       const { message, fix } = rights.cannotMigrate;
@@ -67,6 +68,7 @@ export class ManagerRequests implements ManagerPlane {
       cluster: rights.cluster,
       user: login.kind === "token" ? login.token.slice(0, Math.max(0, login.token.lastIndexOf("="))) : login.user,
       allows,
+      sshUser: wanted.sshUser ?? earlier?.sshUser,
       addedAt: world.clock.timestamp(),
       hosts,
     };
@@ -86,14 +88,23 @@ export class ManagerRequests implements ManagerPlane {
     throw new TrunklineError("manager.failed", `the login works, but ${name} cannot be read: ${why}`, { hint });
   }
 
+  async setSshUser(name: string, sshUser: string | undefined, signal: AbortSignal): Promise<ManagerStatus> {
+    const { world, managed } = this.#options;
+    const before = this.#find(name);
+    const { registry } = this.#managers;
+    requireNodes(before.added.access);
+    if (before.added.sshUser !== sshUser) {
+      this.#refuseBusy(name);
+      registry.put({ ...before.added, sshUser, addedAt: world.clock.timestamp() }, registry.login(name));
+      managed.load();
+    }
+    return await this.#readAndLogIn(this.#find(name), signal);
+  }
+
   async remove(name: string, by: string): Promise<void> {
-    const { managed, unfinished, moveEvents, release } = this.#options;
+    const { managed, moveEvents, release } = this.#options;
     const { hosts } = this.#find(name).added;
-    const moves = unfinished.all().filter(({ manager }) => manager?.name === name);
-    if (moves.length > 0)
-      throw new TrunklineError("manager.busy", `${countText(moves.length, "migration")} in ${name} must end first`, {
-        details: { moves: moves.map(({ id }) => id) },
-      });
+    this.#refuseBusy(name);
     this.#managers.registry.remove(name);
     managed.load();
     for (const host of hosts) {
@@ -145,6 +156,20 @@ export class ManagerRequests implements ManagerPlane {
     }
   }
 
+  #refuseBusy(name: string): void {
+    const moves = this.#options.unfinished.all().filter(({ manager }) => manager?.name === name);
+    if (moves.length > 0)
+      throw new TrunklineError("manager.busy", `${countText(moves.length, "migration")} in ${name} must end first`, {
+        details: { moves: moves.map(({ id }) => id) },
+      });
+  }
+
+  async #readAndLogIn(cluster: ManagedCluster, signal: AbortSignal): Promise<ManagerStatus> {
+    await cluster.refresh();
+    await cluster.logins?.verify(cluster.added.hosts, "now", signal);
+    return statusOf(cluster);
+  }
+
   #refuseTaken({ name, hosts }: AddedManager, earlier: AddedManager | undefined): void {
     if (earlier !== undefined && earlier.name !== name)
       throw new TrunklineError("manager.exists", `this cluster was already added as ${earlier.name}`, {
@@ -166,12 +191,23 @@ export class ManagerRequests implements ManagerPlane {
 
   async #result(cluster: ManagedCluster, rights: ManagerRights, signal: AbortSignal): Promise<ManagerTest> {
     const { world, cluster: view } = this.#options;
-    await cluster.refresh();
+    const manager = await this.#readAndLogIn(cluster, signal);
     const { reading } = cluster;
     const { fabric } = await askFabric(world, view.snapshot(), signal);
     const openUplinks = reading === undefined ? [] : withManagedCluster(fabric, reading).openUplinks;
-    return { manager: statusOf(cluster), cannotMigrate: rights.cannotMigrate ?? null, openUplinks };
+    return { manager, cannotMigrate: rights.cannotMigrate ?? null, openUplinks };
   }
+}
+
+function requireNodes({ product }: ManagerAccess): void {
+  if (product === "proxmox") return;
+  throw new TrunklineError(
+    "usage.invalid",
+    `Trunkline cannot send test frames from hosts of ${managerProductNames[product]}`,
+    {
+      hint: "An ssh user is only for Proxmox VE. Enable the health check of the distributed switch instead.",
+    },
+  );
 }
 
 const hexOf = (fingerprint: string): string =>
@@ -214,8 +250,8 @@ function nameOf(cluster: string, { product }: ManagerAccess): string {
 
 const nameCharacters = 63;
 
-function statusOf({ added, reading, silence }: ManagedCluster): ManagerStatus {
-  const { name, access, cluster, user, allows, hosts } = added;
+function statusOf({ added, reading, silence, logins }: ManagedCluster): ManagerStatus {
+  const { name, access, cluster, user, allows, hosts, sshUser } = added;
   return {
     name,
     product: access.product,
@@ -233,5 +269,8 @@ function statusOf({ added, reading, silence }: ManagedCluster): ManagerStatus {
     vms: reading?.vms.filter(({ isContainer }) => isContainer !== true).length ?? null,
     isBalancing: reading?.isBalancing ?? null,
     remarks: reading?.remarks ?? [],
+    ...(sshUser !== undefined && {
+      ssh: { user: sshUser, nodes: hosts.flatMap((host) => logins?.statusOf(host) ?? []) },
+    }),
   };
 }

@@ -1,7 +1,8 @@
 /** Finds the VMs of a manager's cluster that are cut off, or would be on another host. Pure. */
-import { indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
-import type { Fabric, FabricIndex, Finding } from "@trunkline/fabric";
-import { checkManagedNetwork } from "@trunkline/migration";
+import { indexFabric, withManagedCluster } from "@trunkline/fabric";
+import type { Fabric, Finding } from "@trunkline/fabric";
+import { checkManagedNetwork, checkManagedNics } from "@trunkline/migration";
+import type { CheckedCluster, NodeTests } from "@trunkline/migration";
 import { countText, grouped, propertiesOf } from "@trunkline/model";
 import type { Alarm, CheckResult, HostName, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
 import { preventions } from "./prevention.ts";
@@ -34,12 +35,13 @@ export function networkAlarms(
   fabric: Fabric,
   reading: ManagerReading,
   relocations: ReadonlyMap<VmId, Relocation>,
+  tests?: NodeTests,
 ): NetworkAlarms {
-  const index = indexFabric(fabric);
+  const cluster = { index: indexFabric(fabric), reading, tests };
   const running = reading.vms.filter(
     ({ power, wasRunning }) => wasRunning === true || power === "running" || power === "paused",
   );
-  const effects = effectsOf(fabric, reading, relocations);
+  const effects = effectsOf(fabric, cluster, relocations);
   const alarms: Alarm[] = [];
   const harmless = new Map<VmId, boolean>();
   const connected: ManagedVm[] = [];
@@ -48,7 +50,7 @@ export function networkAlarms(
     const checks = effects.get(vm.id);
     const moved = checks === undefined ? undefined : relocations.get(vm.id);
     const lost = checks?.filter((check) => isBlock(check) && propertiesOf(check.rule).cutsOff === true) ?? [];
-    const present = managedNicChecks(index, reading, vm, vm.host);
+    const present = checkManagedNics(cluster, vm, vm.host);
     const blocks = present.filter(isBlock);
     const cuts = [
       ...(lost.length > 0 ? lost : blocks.filter(({ rule }) => rule !== "node-address")),
@@ -99,7 +101,7 @@ export function networkAlarms(
       );
   }
   return {
-    alarms: [...alarms, ...riskAlarms(index, reading, connected), ...uncheckedAlarm(reading, unchecked)],
+    alarms: [...alarms, ...riskAlarms(cluster, connected), ...uncheckedAlarm(reading, unchecked)],
     harmless,
   };
 }
@@ -136,7 +138,7 @@ const isProblem = (severity: CheckResult["severity"]): boolean => severity === "
 /** Checks each relocation as a migration that is still to come: in a fabric with the VMs on their earlier hosts. */
 function effectsOf(
   fabric: Fabric,
-  reading: ManagerReading,
+  { reading, tests }: CheckedCluster,
   relocations: ReadonlyMap<VmId, Relocation>,
 ): ReadonlyMap<VmId, readonly CheckResult[]> {
   const effects = new Map<VmId, readonly CheckResult[]>();
@@ -149,13 +151,14 @@ function effectsOf(
   for (const [at, vm] of earlier.vms.entries()) {
     const target = reading.vms[at]?.host ?? vm.host;
     if (target !== vm.host)
-      effects.set(vm.id, checkManagedNetwork({ reading: earlier, vm, target, fabric: before }, 0).checks);
+      effects.set(vm.id, checkManagedNetwork({ reading: earlier, vm, target, fabric: before, tests }, 0).checks);
   }
   return effects;
 }
 
 /** One alarm for each host. VMs with the same networks share a check, so the cost grows with networks times hosts. */
-function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly ManagedVm[]): readonly Alarm[] {
+function riskAlarms(cluster: CheckedCluster, vms: readonly ManagedVm[]): readonly Alarm[] {
+  const { index, reading } = cluster;
   const addresses = new Map(
     reading.hosts.map(({ name, network }) => [name, network.networks.flatMap(({ address }) => address ?? [])]),
   );
@@ -178,7 +181,7 @@ function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly M
       const problems =
         members[0] === undefined
           ? []
-          : managedNicChecks(index, reading, members[0], host).filter(
+          : checkManagedNics(cluster, members[0], host).filter(
               (check) => isBlock(check) && check.rule !== "network-applied",
             );
       return problems.length === 0 ? [] : [{ members, problems }];

@@ -1,6 +1,12 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
 import { budgetPaths } from "@trunkline/fabric";
-import { addedBetweenSitesBps, batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
+import {
+  addedBetweenSitesBps,
+  batchImpact,
+  isLeftToManager,
+  isSettledByPackets,
+  planLinks,
+} from "@trunkline/migration";
 import type { ScheduledMove } from "@trunkline/migration";
 import { holdsMemory, isBlocked, networkOf, planFacts, unknownsOf } from "@trunkline/model";
 import type { BatchPlan, MoveOptions, MoveOrigin } from "@trunkline/model";
@@ -48,7 +54,10 @@ export async function planMoves<Plan extends Pick<BatchPlan, "blocked" | "predic
   const moves = movesOf(plan);
   const judged = moves.map(({ vm, name, target }) => ({ vm: name, checks: verdicts.of(vm, target)?.checks ?? [] }));
   const isManaged = moves.every(({ target }) => clusterOfHost(world, target) !== undefined);
-  const network = batchImpact(fabric, moves).filter((check) => !isManaged || !isLeftToManager(check));
+  const network = batchImpact(fabric, moves).filter(
+    (check) =>
+      !isManaged || !(isLeftToManager(check) || judged.every(({ checks }) => isSettledByPackets(check, checks))),
+  );
   // Nobody reads the plans of the automation.
   const isRead = origin === "operator" || origin === "evacuation";
   const sources = new Map(isRead ? snapshot.vms.filter(holdsMemory).map(({ id, host }) => [id, host]) : []);

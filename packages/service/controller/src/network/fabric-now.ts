@@ -18,6 +18,7 @@ import { placedNics } from "./vm-endpoints.ts";
 import type { PlacedNic } from "./vm-endpoints.ts";
 import { withLearned } from "./measurements.ts";
 import type { Counters } from "./measurements.ts";
+import type { Learned } from "../knowledge/knowledge.ts";
 
 /** Current host of each VM by name, and the measured traffic of links and VMs. */
 export interface Placements extends Pick<ReadonlyMap<string, string>, "get">, Counters {}
@@ -60,7 +61,28 @@ export function fabricNow(parts: FabricParts): Fabric {
     { ...document, devices: withMigrationInterfaces, links, segments, endpoints },
     parts,
   );
-  return withLearned(fabric, reading.learned ?? {}, placements, vms);
+  return withLearned(fabric, withSampledNodes(reading), withSampledGuests(placements, reading), vms);
+}
+
+/** The cards of a cluster with samples lead to its gateways, even if no switch is read. */
+function withSampledNodes({ managed = [], learned = {} }: FabricReading): Learned {
+  const cards = managed
+    .filter(({ vms }) => vms.some(({ name }) => learned.traffic?.vms.has(name) === true))
+    .flatMap(({ hosts }) => hosts)
+    .flatMap(({ name: device, network }) =>
+      network.uplinks.map(({ name: port }) => ({ device, port, carriesVms: true, carriesMigrations: true })),
+    );
+  return cards.length === 0 ? learned : { ...learned, cards: [...(learned.cards ?? []), ...cards] };
+}
+
+/** A snapshot lacks containers, and may lack the VMs of managers. */
+function withSampledGuests(counters: Counters, { managed = [], learned }: FabricReading): Counters {
+  const guests = managed.flatMap(({ vms }) => vms.filter(({ name }) => learned?.traffic?.vms.has(name) === true));
+  if (guests.length === 0) return counters;
+  const { vms = [] } = counters;
+  const listed = new Set(vms.map(({ name }) => name));
+  const others = guests.filter(({ name, power }) => power === "running" && !listed.has(name));
+  return { ...counters, vms: [...vms, ...others.map(({ name, host }) => ({ name, host, rates: null }))] };
 }
 
 /** A VM that was just read from libvirt takes precedence over a managed VM with the same name. */

@@ -25,13 +25,15 @@ import { fabricNow, placementsOf } from "./fabric-now.ts";
 import type { FabricParts } from "./fabric-now.ts";
 import { healthOf } from "./network-health.ts";
 import type { NetworkReading } from "./network-health.ts";
-import { networkMatrix } from "./network-matrix.ts";
+import { networkMatrix, withNodes } from "./network-matrix.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
 import { KnownNetwork } from "./known-network.ts";
 import type { NetworkReadings, ObservedCluster } from "./known-network.ts";
 import { managedReadings, sharedLimits } from "@trunkline/ports";
 import { untilSilent } from "../knowledge/silent-hosts.ts";
+import { isTestable, nodeNetworks } from "@trunkline/migration";
+import { nodeTests, testedClusters } from "../knowledge/tested-clusters.ts";
 
 const limits = {
   /** Age at which a reading proves nothing any more. */
@@ -138,11 +140,20 @@ export class FabricAccess implements FabricPlane {
     const tested = snapshot.hosts.flatMap(({ name }) => (asleep.has(name) ? [] : [name]));
     const { silent } = read.reading;
     const sources = { knowledge, inventory, fabric, readAt, silent, snapshot, hosts: tested, vms: placed };
+    const nodes = testedClusters(world).map((one) => ({
+      manager: one.name,
+      hosts: one.reading.hosts.map(({ name }) => name),
+      networks: nodeNetworks(one.reading),
+      tests: nodeTests(world, one),
+    }));
     return {
       fabric,
       readAt,
       documentProblem: document.known ? undefined : document.why,
-      matrix: tested.length === 0 ? undefined : networkMatrix(sources),
+      matrix: withNodes(tested.length === 0 ? undefined : networkMatrix(sources), nodes, {
+        knowledge,
+        snapshot: cluster.snapshot(),
+      }),
       silent: new Map(awake([...unread, ...silent, ...down, ...managedGaps(world, fabric)])),
       gaps: new Map([...gapsOf("the network of", unexplained(unread)), ...gapsOf("switch", unexplained(silent))]),
     };
@@ -204,10 +215,17 @@ export async function askManagedFabric(
   return await answerOf(world, { reading: { ...read, managed }, placements: placementsOf(snapshot) });
 }
 
-/** Returns the managers that are silent, and the NICs that are missing in the fabric because their VLAN is unknown. */
+/** Returns the managers that are silent, and the NICs that are neither in the fabric nor in the matrix. */
 function managedGaps(world: InformedWorld, fabric: Fabric): readonly (readonly [string, string])[] {
-  return (world.managedClusters?.() ?? []).flatMap(({ added, reading, silence }) => {
-    const nics = reading === undefined ? [] : withManagedCluster(fabric, reading).unknownNics;
+  return (world.managedClusters?.() ?? []).flatMap(({ added, reading, silence, logins }) => {
+    const inMatrix = new Set(
+      logins &&
+        reading?.vms.flatMap((vm) =>
+          vm.nics.flatMap((nic) => (isTestable(reading, nic) ? [`${vm.name}/${nic.name}`] : [])),
+        ),
+    );
+    const all = reading === undefined ? [] : withManagedCluster(fabric, reading).unknownNics;
+    const nics = all.filter(({ name }) => !inMatrix.has(name));
     const reasons = [...grouped(nics, ({ why }) => why)].map(([why, alike]) => {
       const more = alike.length === 1 ? "" : ` and ${countText(alike.length - 1, "more NIC")}`;
       return [`${alike[0]?.name ?? ""}${more}`, why] as const;

@@ -1,4 +1,4 @@
-import { checkFabric, indexFabric, networkVerdict, trafficIndex } from "@trunkline/fabric";
+import { checkFabric, indexFabric, networkVerdict, trafficIndex, unsettledFindings } from "@trunkline/fabric";
 import type { FabricAnswer, NetworkHealth } from "../plane/control-plane.ts";
 
 export interface NetworkReading extends FabricAnswer {
@@ -12,7 +12,7 @@ export function healthOf({ fabric, silent, documentProblem, gaps, matrix, readAt
   const document = documentProblem === undefined ? [] : [{ subject: "the fabric document", why: documentProblem }];
   return {
     verdict: networkVerdict(index, { matrix, unread, isDocumentIgnored: documentProblem !== undefined }),
-    findings: checkFabric(index),
+    findings: unsettledFindings(checkFabric(index), index, matrix),
     matrix,
     readAt,
     index: trafficIndex(index),

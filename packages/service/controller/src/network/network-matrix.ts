@@ -1,7 +1,7 @@
 /** Builds the matrix of hosts and networks from the record, after the current fabric has been added to it. */
 import type { Fabric } from "@trunkline/fabric";
 import { cellState, migrationNetworkId, notTested, portsObservation, usedNetworks } from "@trunkline/migration";
-import type { CellState, Observation, PlacedVm, UsedNetwork } from "@trunkline/migration";
+import type { CellState, NetworkUser, NodeTests, Observation, PlacedVm, TestedNetwork } from "@trunkline/migration";
 import { listText } from "@trunkline/model";
 import type { HostName, Inventory, MatrixCell, MatrixRow, NetworkMatrix, Snapshot } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
@@ -70,17 +70,59 @@ export function networkMatrix(sources: MatrixSources): NetworkMatrix {
   };
 }
 
+/** The nodes of one cluster of Proxmox VE. */
+export interface NodeSources {
+  readonly manager: string;
+  readonly hosts: readonly HostName[];
+  readonly networks: readonly TestedNetwork[];
+  readonly tests: NodeTests;
+}
+
+/** Adds the columns and rows of the nodes. @param snapshot has the rules of the managers. */
+export function withNodes(
+  own: NetworkMatrix | undefined,
+  clusters: readonly NodeSources[],
+  { knowledge, snapshot }: Pick<MatrixSources, "knowledge" | "snapshot">,
+): NetworkMatrix | undefined {
+  if (clusters.length === 0) return own;
+  const rules = new RuleIndex(snapshot, []);
+  const ofNodes = clusters.flatMap(({ manager, hosts, networks, tests }) =>
+    networks.map((network): MatrixRow => {
+      const { id, label, users } = network;
+      const cells = hosts.map((host) =>
+        cellOf({ knowledge, hosts, rules }, network, host, tests(id, host, host), knowledge.networks.reach(id, host)),
+      );
+      return { id, label, manager, vms: namesOf(users), cells };
+    }),
+  );
+  const hosts = [...(own?.hosts ?? []), ...clusters.flatMap((cluster) => cluster.hosts)];
+  const networks = [...(own?.networks ?? []), ...ofNodes].map((row) => {
+    const cells = new Map(row.cells.map((cell) => [cell.host, cell]));
+    return { ...row, cells: hosts.map((host) => cells.get(host) ?? foreignCell(host)) };
+  });
+  return { hosts, networks, readiness: own?.readiness ?? [] };
+}
+
+const foreignCell = (host: HostName): MatrixCell => ({
+  host,
+  state: "unknown",
+  message: `${host} is in another cluster`,
+  vms: [],
+  isUnneeded: true,
+  isOtherCluster: true,
+});
+
 /** @param found absent if the state comes from the current fabric. */
 function cellOf(
-  { knowledge, hosts, rules }: MatrixSources & { readonly rules: RuleIndex },
-  { id, users }: UsedNetwork,
+  { knowledge, hosts, rules }: Pick<MatrixSources, "knowledge" | "hosts"> & { readonly rules: RuleIndex },
+  { id, users }: TestedNetwork,
   host: HostName,
   { state, message, fix, testedAt }: CellState,
   found: Observation | undefined,
 ): MatrixCell {
   const cell = { host, state, message, fix, testedAt, vms: [] };
   if (state === "ok") return cell;
-  const mayLeave = (user: PlacedVm, others: readonly HostName[]): boolean =>
+  const mayLeave = (user: NetworkUser, others: readonly HostName[]): boolean =>
     others.some((other) => other !== host && mayRunOn(rules, user, other));
   if (state === "unknown") {
     const isNeeded = users.some((user) => (user.host === host ? mayLeave(user, hosts) : mayRunOn(rules, user, host)));
@@ -88,7 +130,7 @@ function cellOf(
   }
   const { peers = [], bytes, hasWorked = false } = found ?? {};
   // Hosts that have never exchanged frames may have different networks of one name.
-  const isAffected = (user: PlacedVm): boolean => {
+  const isAffected = (user: NetworkUser): boolean => {
     if (!mayRunOn(rules, user, host) || !user.vm.nics.some(({ mtu = 0 }) => mtu >= (bytes ?? 0))) return false;
     if (peers.length === 0) return true;
     if (user.host === host) return hasWorked || mayLeave(user, peers);
@@ -105,7 +147,7 @@ function cellOf(
   return { ...missing, message: `a new test follows within seconds; ${before}` };
 }
 
-const mayRunOn = (rules: RuleIndex, { vm, host: own }: PlacedVm, host: HostName): boolean =>
+const mayRunOn = (rules: RuleIndex, { vm, host: own }: NetworkUser, host: HostName): boolean =>
   own === host || !rules.keepsOff(vm.id, host);
 
-const namesOf = (users: readonly PlacedVm[]): readonly string[] => users.map(({ vm }) => vm.name).toSorted();
+const namesOf = (users: readonly NetworkUser[]): readonly string[] => users.map(({ vm }) => vm.name).toSorted();

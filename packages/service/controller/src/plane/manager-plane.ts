@@ -16,6 +16,8 @@ export interface NewManager {
   readonly fingerprint?: string | undefined;
   readonly cluster?: string | undefined;
   readonly allows: ManagedActions;
+  /** Default: that of the same cluster, if it was added before. */
+  readonly sshUser?: string | undefined;
 }
 
 export interface ManagerPlane {
@@ -29,6 +31,11 @@ export interface ManagerPlane {
   add(manager: NewManager, actor: string, signal: AbortSignal): Promise<ManagerTest>;
   /** @throws manager.unknown, manager.unreachable, manager.untrusted, manager.login, manager.rights, manager.failed. */
   test(name: string, signal: AbortSignal): Promise<ManagerTest>;
+  /**
+   * Sets or removes the user for ssh logins to the nodes, and tries each login. A login that fails is no error.
+   * @throws manager.unknown, manager.busy, usage.invalid, store.failed.
+   */
+  setSshUser(name: string, user: string | undefined, signal: AbortSignal): Promise<ManagerStatus>;
   /** Changes nothing in the manager's cluster. @throws manager.unknown, manager.busy, store.failed. */
   remove(name: string, actor: string): Promise<void>;
   /** Returns the manager's answers without secrets. @throws the errors of `test`. */

@@ -29,7 +29,7 @@ export interface NetworkEnd {
 
 /** Returns an outcome if the host's own configuration leaves nothing to test. */
 export function networkEnd(
-  { nic, users, on }: UsedNetwork,
+  { nic, users, on }: Pick<UsedNetwork, "nic" | "users" | "on">,
   host: HostName,
   reading: NetworkingReading,
 ): NetworkEnd | TestOutcome {

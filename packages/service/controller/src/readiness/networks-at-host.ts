@@ -57,7 +57,7 @@ export async function testNetworksAt(
   const pairs = new Map(networks.map((network) => [network, [partnersOf(network)[0]?.host ?? host, host]]));
   const hosts = [...new Set([...pairs.values()].flat())];
   const networkings = new Map(await Promise.all(hosts.map(async (name) => [name, await read(name)] as const)));
-  const found = await testNetworks(world, { networks, hosts: networkings, only: pairs }, signal);
+  const found = await testNetworks(world, { networks, hosts: networkings, endOf: networkEnd, only: pairs }, signal);
   // With only two hosts in a test, nothing shows that a fault is the partner's.
   knowledge.networks.add(found.filter((one) => one.host === host));
   const results: NetworkAtHost[] = [];

@@ -1,6 +1,6 @@
 /** Tests all hosts when a host or a network is new, after a boot or a wake-up, at an interval, and on request. */
-import { networksOfNic } from "@trunkline/migration";
-import type { PlacedVm } from "@trunkline/migration";
+import { networksOfNic, nodeNetworks } from "@trunkline/migration";
+import type { NetworkUser, PlacedVm } from "@trunkline/migration";
 import { grouped, holdsMemory, messageOf } from "@trunkline/model";
 import type { HostName, Snapshot } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
@@ -15,6 +15,8 @@ import { testHosts } from "./test-hosts.ts";
 import type { HostsToTest } from "./test-hosts.ts";
 import { testNetworksAt } from "./networks-at-host.ts";
 import type { NetworkAtHost } from "./networks-at-host.ts";
+import { testedClusters } from "../knowledge/tested-clusters.ts";
+import { testNodes } from "./test-nodes.ts";
 
 const limits = {
   /** Interval at which the loop looks for a reason to test. */
@@ -91,6 +93,7 @@ export class ReadinessLoop {
     await observe(signal);
     const [hosts, vms] = [this.#hosts(), await this.#vms(signal)];
     const version = world.knowledge.readinessVersion;
+    const guests = this.#nodeGuests();
     // A test that fails is repeated as soon as one with a changed result.
     this.#last = {
       atMs: world.clock.nowMs(),
@@ -99,9 +102,13 @@ export class ReadinessLoop {
       version: Infinity,
     };
     try {
-      await testHosts(world, { hosts, vms, migrations }, signal);
+      await Promise.all([
+        testHosts(world, { hosts, vms, migrations }, signal),
+        ...testedClusters(world).map(async (cluster) => await testNodes(world, cluster, signal)),
+      ]);
     } finally {
-      world.knowledge.testedPlaces = grouped(vms, ({ vm }) => vm.id);
+      world.knowledge.testedPlaces = grouped([...vms, ...guests], ({ vm }) => vm.id);
+      for (const node of this.#nodes()) this.#last.subjects.add(node);
     }
     this.#last.hasChanged = version !== world.knowledge.readinessVersion;
     this.#last.version = world.knowledge.networks.version;
@@ -118,6 +125,13 @@ export class ReadinessLoop {
     if ((hasChanged && ageMs >= limits.afterChangeMs) || (testIntervalMs > 0 && ageMs >= testIntervalMs)) return true;
     // Another test has found a gap or a repair, which may concern more hosts.
     if (world.knowledge.networks.version > this.#last.version) return true;
+    for (const { reading, logins } of testedClusters(world)) {
+      const failed = reading.hosts.flatMap(({ name }) => (logins.statusOf(name).state === "failed" ? [name] : []));
+      await logins.verify(failed, "later", signal);
+    }
+    // The migrations of HA and of other users were not tested before.
+    if (this.#nodeGuests().some((guest) => world.knowledge.hasArrivedSinceTest(guest))) return true;
+    if (this.#nodes().some((node) => !subjects.has(node))) return true;
     const vms = await this.#vms(signal);
     return this.#subjects(vms).some((subject) => !subjects.has(subject)) || vms.some((vm) => this.#isNewInGap(vm));
   }
@@ -134,7 +148,21 @@ export class ReadinessLoop {
   /** Returns the hosts, the networks and the MTUs in them. */
   #subjects(vms: readonly PlacedVm[]): readonly string[] {
     const sizes = vms.flatMap(({ vm }) => vm.nics.flatMap(({ mtu }) => (mtu === undefined ? [] : [`MTU ${mtu}`])));
-    return [...this.#hosts(), ...vms.flatMap((vm) => this.#networksOf(vm)), ...sizes];
+    const ofNodes = testedClusters(this.#options.world).flatMap(({ reading }) => nodeNetworks(reading));
+    return [...this.#hosts(), ...vms.flatMap((vm) => this.#networksOf(vm)), ...sizes, ...ofNodes.map(({ id }) => id)];
+  }
+
+  /** Returns each Proxmox node with the state of its login. */
+  #nodes(): readonly string[] {
+    return testedClusters(this.#options.world).flatMap(({ reading, logins }) =>
+      reading.hosts.map(({ name }) => `${name} ${logins.statusOf(name).state}`),
+    );
+  }
+
+  #nodeGuests(): readonly NetworkUser[] {
+    return testedClusters(this.#options.world).flatMap(({ reading }) =>
+      nodeNetworks(reading).flatMap(({ users }) => users),
+    );
   }
 
   #networksOf({ vm, host }: PlacedVm): readonly string[] {

@@ -17,6 +17,7 @@ import { checkHost, testMigrationNetwork } from "./host-checks.ts";
 import { testNetworks } from "./test-networks.ts";
 import { testWithVm } from "./test-with-vm.ts";
 import type { ReadHost, VmTest } from "./test-with-vm.ts";
+import { networkEnd } from "./network-end.ts";
 
 const limits = {
   /** VMs that send packets after one test, where the frames of the hosts could not disprove a loss. */
@@ -61,7 +62,7 @@ export async function testHosts(
   );
   recordPorts(knowledge, ports, reading.silent);
   const [found, checked] = await Promise.all([
-    testNetworks(world, { networks, hosts: networkings }, signal),
+    testNetworks(world, { networks, hosts: networkings, endOf: networkEnd }, signal),
     Promise.all(
       hosts.map(async (host) => ({
         host,

@@ -12,6 +12,7 @@ import { readFabric } from "../network/read-fabric.ts";
 import { testNetworks } from "./test-networks.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { testNetworksAt } from "./networks-at-host.ts";
+import { networkEnd } from "./network-end.ts";
 
 const never = new AbortController().signal;
 const [h1, h2] = [hostName("h1"), hostName("h2")];
@@ -24,7 +25,7 @@ async function observe(world: InformedWorld, mtu?: number): Promise<readonly Obs
     ),
   );
   const networks = usedNetworks([{ vm: vm({ nics: [nic({ vlans: [], mtu })] }), host: h1 }], hosts);
-  return await testNetworks(world, { networks, hosts }, never);
+  return await testNetworks(world, { networks, hosts, endOf: networkEnd }, never);
 }
 
 async function statesOn({ world }: BridgedHosts): Promise<readonly string[]> {

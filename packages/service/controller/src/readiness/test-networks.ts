@@ -1,21 +1,21 @@
 /** Tests with packets which networks reach which hosts. This needs no switch login, and no VM has to send. */
 import { commandLine, listText, remembered } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import type { Observation, UsedNetwork } from "@trunkline/migration";
+import type { Observation, TestedNetwork } from "@trunkline/migration";
 import { switchPortOf } from "../facts/network/vlan-proof-neighbour.ts";
 import { activeCablesOf, portsOf } from "../facts/network/vlan-proof-place.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
-import type { NetworkingReading } from "../network/host-bridges.ts";
 import { exchangeUntilKnown } from "./frame-passes.ts";
 import type { FrameResults, Member } from "./frame-passes.ts";
-import { networkEnd, untested } from "./network-end.ts";
-import type { TestOutcome } from "./network-end.ts";
+import { untested } from "./network-end.ts";
+import type { NetworkEnd, TestOutcome } from "./network-end.ts";
 
-export interface NetworksToTest {
-  readonly networks: readonly UsedNetwork[];
-  readonly hosts: ReadonlyMap<HostName, NetworkingReading>;
+export interface NetworksToTest<Network extends TestedNetwork, Reading> {
+  readonly networks: readonly Network[];
+  readonly hosts: ReadonlyMap<HostName, Reading>;
+  readonly endOf: (network: Network, host: HostName, reading: Reading) => NetworkEnd | TestOutcome;
   /** The hosts that take part in each network. Default: all. */
-  readonly only?: ReadonlyMap<UsedNetwork, readonly HostName[]>;
+  readonly only?: ReadonlyMap<Network, readonly HostName[]>;
   /** Called as soon as the first frames between a host and the others are missing. */
   readonly onDoubt?: (host: HostName) => void;
 }
@@ -24,16 +24,17 @@ type Finding = Omit<Observation, "testedAt">;
 type Outcome = TestOutcome & Pick<Observation, "peers" | "isAlone"> & { readonly joined?: readonly HostName[] };
 
 /** Returns what the hosts' readings and their frames show. The caller adds it to the record. */
-export async function testNetworks(
+export async function testNetworks<Network extends TestedNetwork, Reading>(
   world: InformedWorld,
-  { networks, hosts, only, onDoubt }: NetworksToTest,
+  { networks, hosts, endOf, only, onDoubt }: NetworksToTest<Network, Reading>,
   signal: AbortSignal,
 ): Promise<readonly Observation[]> {
   const startedAt = world.clock.timestamp();
   const by = only === undefined ? "cluster" : "hosts";
   const read = networks.map((network) => {
     const taking = [...hosts].filter(([host]) => only?.get(network)?.includes(host) !== false);
-    return { network, ...readEnds(world, network, taking, by) };
+    const ends = taking.map(([host, reading]) => [host, endOf(network, host, reading)] as const);
+    return { network, ...readEnds(world, network, ends, by) };
   });
   const members = new Map(
     read.flatMap(({ network, small, large }) => [[network.id, small] as const, [largeId(network), large] as const]),
@@ -80,7 +81,7 @@ export async function testNetworks(
   return all.map((one) => ({ ...one, testedAt: one.state === "ok" ? startedAt : endedAt }));
 }
 
-const largeId = ({ id }: UsedNetwork): string => `${id} in full size`;
+const largeId = ({ id }: TestedNetwork): string => `${id} in full size`;
 
 /** Only the frames of hosts show whether an untagged network is in use. */
 const ofHosts = { counts: ({ by }: Observation) => by !== "vm" && by !== "ports" };
@@ -95,15 +96,14 @@ interface Ends {
 
 function readEnds(
   { knowledge }: InformedWorld,
-  network: UsedNetwork,
-  hosts: readonly (readonly [HostName, NetworkingReading])[],
+  network: TestedNetwork,
+  ends: readonly (readonly [HostName, NetworkEnd | TestOutcome])[],
   by: "cluster" | "hosts",
 ): Ends {
   const { id, mtu: bytes, users } = network;
   const [small, large, findings]: [Member[], Member[], Finding[]] = [[], [], []];
-  for (const [host, networking] of hosts) {
+  for (const [host, end] of ends) {
     const about = { network: id, host, by: "host", peers: [], isCertain: true } as const;
-    const end = networkEnd(network, host, networking);
     if ("state" in end) {
       findings.push({ ...about, ...end, by: end.state === "missing" ? "host" : by });
       continue;

@@ -1,4 +1,4 @@
-/** Samples the VMs of one host, and compares the result with libvirt's counters. */
+/** Samples the VMs of one host, and compares the result with their counters. */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import type { HostName, Rates, VmId, VmObservation } from "@trunkline/model";
@@ -17,6 +17,11 @@ const limits = {
   missedBps: 1e6,
 } as const;
 
+export interface Guest extends Pick<VmObservation, "id" | "name" | "host" | "macs" | "txBps" | "rxBps" | "isLastSeen"> {
+  /** For a guest of Proxmox VE: the node's end of each NIC, by MAC address. */
+  readonly devices?: ReadonlyMap<string, string>;
+}
+
 export interface SampledVm {
   readonly counted: Rates;
   /** By MAC address. */
@@ -28,8 +33,8 @@ export interface HostSampling {
   readonly seconds: number;
   /** NICs with the same value receive the same hellos. */
   readonly segmentOf: (mac: string) => string;
-  /** The VM as it runs now. */
-  readonly current: (vm: VmId) => VmObservation | undefined;
+  /** The VM as it runs after the sample. */
+  readonly current: (vm: VmId) => Guest | undefined | Promise<Guest | undefined>;
 }
 
 /**
@@ -39,10 +44,10 @@ export interface HostSampling {
 export async function sampleHost(
   { world, seconds, segmentOf, current }: HostSampling,
   host: HostName,
-  waiting: readonly VmObservation[],
+  waiting: readonly Guest[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<VmId, Known<SampledVm>>> {
-  const nics: (SampledNic & { readonly vm: VmObservation })[] = [];
+  const nics: (SampledNic & { readonly vm: Guest })[] = [];
   for (const vm of waiting) {
     if (nics.length > 0 && nics.length + vm.macs.length > limits.nics) break;
     const bytesPerSample = bytesPerSampleAt(trafficBps(vm), seconds);
@@ -50,6 +55,7 @@ export async function sampleHost(
       nics.push({
         vm,
         mac,
+        device: vm.devices?.get(mac),
         bytesPerSample,
         hearsHellos: nics.every((other) => segmentOf(other.mac) !== segmentOf(mac)),
       });
@@ -58,7 +64,7 @@ export async function sampleHost(
   if (!answer.known) return new Map(waiting.map(({ id }) => [id, answer]));
   const results = new Map<VmId, Known<SampledVm>>();
   for (const before of new Set(nics.map(({ vm }) => vm))) {
-    const after = current(before.id);
+    const after = await current(before.id);
     const own = nics.flatMap(({ vm, mac }, at) =>
       vm === before ? [[mac, answer.value[at] ?? unknown("no answer")] as const] : [],
     );
@@ -74,8 +80,8 @@ export function bytesPerSampleAt(bps: number, seconds: number): number {
 }
 
 function judged(
-  before: VmObservation,
-  after: VmObservation,
+  before: Guest,
+  after: Guest,
   answers: readonly (readonly [string, Known<NicSample>])[],
 ): Known<SampledVm> {
   const nics = new Map<string, NicSample>();
@@ -85,8 +91,8 @@ function judged(
   }
   const isEmpty = [...nics.values()].every(({ flows }) => flows.length === 0);
   if (isEmpty && Math.min(trafficBps(before), trafficBps(after)) > limits.missedBps)
-    return unknown("libvirt counts traffic, but tcpdump saw no frame with the MAC addresses of the VM");
+    return unknown("the host counts traffic, but tcpdump saw no frame with the MAC addresses of the VM");
   return known({ counted: { sentBps: after.txBps ?? 0, receivedBps: after.rxBps ?? 0 }, nics });
 }
 
-const trafficBps = ({ txBps, rxBps }: VmObservation): number => (txBps ?? 0) + (rxBps ?? 0);
+const trafficBps = ({ txBps, rxBps }: Guest): number => (txBps ?? 0) + (rxBps ?? 0);

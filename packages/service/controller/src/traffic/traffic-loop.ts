@@ -1,4 +1,4 @@
-/** Samples the traffic of all libvirt hosts in rounds, and hands peers and gateways to the fabric. */
+/** Samples the traffic of all libvirt hosts and Proxmox nodes in rounds, and hands peers and gateways to the fabric. */
 import { indexFabric, peersOf } from "@trunkline/fabric";
 import type { FabricIndex, MeasuredNic } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
@@ -6,6 +6,7 @@ import { grouped, messageOf } from "@trunkline/model";
 import type {
   ClusterEvent,
   FoundGateway,
+  ManagerReading,
   Snapshot,
   TrafficStatus,
   VmId,
@@ -22,8 +23,10 @@ import { routerChanges } from "./find-gateways.ts";
 import { MacPlaces } from "./mac-places.ts";
 import type { WantedMac } from "./mac-places.ts";
 import { sampleHost } from "./sample-host.ts";
-import type { SampledVm } from "./sample-host.ts";
+import type { Guest, SampledVm } from "./sample-host.ts";
 import { TrafficTable } from "./traffic-table.ts";
+import { testedClusters } from "../knowledge/tested-clusters.ts";
+import { nodeGuests, sampleNode } from "./sample-node.ts";
 
 const limits = {
   /** Duration of a sample. HSRP and GLBP send a hello every 3 s by default. */
@@ -48,7 +51,7 @@ export interface TrafficLoopOptions {
 export class TrafficLoop implements TrafficPlane {
   readonly #options: TrafficLoopOptions;
   readonly #places: MacPlaces;
-  readonly #running = new WeakMap<Snapshot, ReadonlyMap<VmId, VmObservation>>();
+  #running: { readonly sources: readonly object[]; readonly vms: ReadonlyMap<VmId, Guest> } | undefined;
   #table = new TrafficTable();
   #gateways: readonly FoundGateway[] = [];
   #storedAtMs = -Infinity;
@@ -77,9 +80,10 @@ export class TrafficLoop implements TrafficPlane {
     if (!this.#isStarted) return;
     const { world, snapshot } = this.#options;
     const { hosts, vms } = snapshot();
-    const vmsOn = grouped(vms, ({ host }) => host);
+    const readings = this.#readings();
+    const vmsOn = grouped([...vms, ...readings.flatMap((reading) => reading.vms)], ({ host }) => host);
     this.#storedAtMs = world.clock.nowMs();
-    for (const { name } of hosts)
+    for (const { name } of [...hosts, ...readings.flatMap((reading) => reading.hosts)])
       world.knowledge.recordTraffic(
         name,
         (vmsOn.get(name) ?? []).flatMap(({ id }) => this.#table.histories.get(id) ?? []),
@@ -107,7 +111,9 @@ export class TrafficLoop implements TrafficPlane {
 
   async ofVm({ id, name }: Pick<VmObservation, "id" | "name">): Promise<VmTraffic> {
     const sampling = this.#table.samplingOf(id, this.#nowMs());
-    const why = this.#vms().has(id) ? this.#whyOff() : "only running VMs with a NIC on a libvirt host are sampled";
+    const why = this.#vms().has(id)
+      ? this.#whyOff()
+      : "only running VMs with a NIC are sampled, on libvirt hosts and on Proxmox nodes with an ssh login";
     const fabric = await this.#options.fabric.withRoutes();
     return {
       id,
@@ -133,6 +139,10 @@ export class TrafficLoop implements TrafficPlane {
     const { world, fabric } = this.#options;
     const index = indexFabric((await fabric.current()).fabric);
     const nics = nicsByMac(index);
+    for (const { reading, logins } of testedClusters(world)) {
+      const untried = reading.hosts.flatMap(({ name }) => (logins.statusOf(name).state === "not-tried" ? [name] : []));
+      await logins.verify(untried, "later", signal);
+    }
     const results = await this.#sampleAll(nics, signal);
     signal.throwIfAborted();
     let count = 0;
@@ -151,13 +161,14 @@ export class TrafficLoop implements TrafficPlane {
       current: (vm: VmId) => this.#vms().get(vm),
     };
     const waiting = [...this.#vms().values()]
-      .filter(({ txBps, isLastSeen }) => txBps !== null && !isLastSeen)
+      .filter(({ txBps, isLastSeen, devices }) => devices !== undefined || (txBps !== null && !isLastSeen))
       .toSorted((one, other) => this.#table.attemptedAtMs(one.id) - this.#table.attemptedAtMs(other.id));
     const slots = new Slots(limits.hostsAtOnce);
     const results = [...grouped(waiting, ({ host }) => host)].map(async ([host, vms]) => {
       const own = AbortSignal.any([signal]);
       const release = await slots.take(() => world.clock.nowMs(), own);
-      return [...(await sampleHost(sampling, host, vms, own).finally(release))];
+      const sample = vms[0]?.devices === undefined ? sampleHost : sampleNode;
+      return [...(await sample(sampling, host, vms, own).finally(release))];
     });
     return new Map((await Promise.all(results)).flat());
   }
@@ -199,18 +210,21 @@ export class TrafficLoop implements TrafficPlane {
     if (changes.length > 0) await publish(changes.map((change) => ({ kind: "gateway", ...change })));
   }
 
-  #vms(): ReadonlyMap<VmId, VmObservation> {
-    const snapshot = this.#options.snapshot();
-    const vms =
-      this.#running.get(snapshot) ??
-      new Map(
-        snapshot.vms
-          .filter(({ power, macs }) => power === "running" && macs.length > 0)
-          .toSorted((one, other) => Number(other.isLastSeen) - Number(one.isLastSeen))
-          .map((vm) => [vm.id, vm]),
-      );
-    this.#running.set(snapshot, vms);
+  #vms(): ReadonlyMap<VmId, Guest> {
+    const [snapshot, readings] = [this.#options.snapshot(), this.#readings()];
+    const [sources, before] = [[snapshot, ...readings], this.#running];
+    if (before?.sources.length === sources.length && sources.every((one, at) => one === before.sources[at]))
+      return before.vms;
+    const own = snapshot.vms
+      .filter(({ power, macs }) => power === "running" && macs.length > 0)
+      .toSorted((one, other) => Number(other.isLastSeen) - Number(one.isLastSeen));
+    const vms = new Map([...own, ...readings.flatMap(nodeGuests)].map((vm): [VmId, Guest] => [vm.id, vm]));
+    this.#running = { sources, vms };
     return vms;
+  }
+
+  #readings(): readonly ManagerReading[] {
+    return testedClusters(this.#options.world).map(({ reading }) => reading);
   }
 
   #seconds(): number {

@@ -2,13 +2,13 @@
 import { addedRates, noRates } from "@trunkline/fabric";
 import type { MeasuredPeer } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
-import type { Rates, TrafficHistory, VmId, VmObservation, VmSampling } from "@trunkline/model";
+import type { Rates, TrafficHistory, VmId, VmSampling } from "@trunkline/model";
 import { gatewaysIn } from "./find-gateways.ts";
 import { averagedPeers, countedRates, isExpired, totalBps, withSample } from "./history.ts";
 import { ownAddresses, peersInSample, routersOf } from "./identify-peers.ts";
 import { peerDirectories } from "./peer-directory.ts";
 import type { NicSigns } from "./peer-directory.ts";
-import type { SampledVm } from "./sample-host.ts";
+import type { Guest, SampledVm } from "./sample-host.ts";
 
 const limits = {
   /** Age at which the last sample of a VM is no longer used. */
@@ -34,7 +34,7 @@ export class TrafficTable {
   }
 
   /** Adds the samples of one round. Yields after each VM, so that the caller can let other work run. */
-  *add(vms: readonly VmObservation[], results: ReadonlyMap<VmId, Known<SampledVm>>, atMs: number): Iterable<void> {
+  *add(vms: readonly Guest[], results: ReadonlyMap<VmId, Known<SampledVm>>, atMs: number): Iterable<void> {
     this.#nics = this.#signsWith(vms, results, atMs);
     const directoryOf = peerDirectories([...this.#nics.values()]);
     for (const [vm, result] of results) {
@@ -57,14 +57,10 @@ export class TrafficTable {
     for (const [vm, history] of this.histories) if (isExpired(history, atMs)) this.histories.delete(vm);
   }
 
-  #signsWith(
-    vms: readonly VmObservation[],
-    results: ReadonlyMap<VmId, Known<SampledVm>>,
-    atMs: number,
-  ): Map<string, NicSigns> {
+  #signsWith(vms: readonly Guest[], results: ReadonlyMap<VmId, Known<SampledVm>>, atMs: number): Map<string, NicSigns> {
     const ofVms = new Set(vms.flatMap(({ macs }) => macs));
     const isForeign = ({ mac }: { readonly mac: string }): boolean => !ofVms.has(mac);
-    const signsOf = ({ id, name }: VmObservation, mac: string): NicSigns => {
+    const signsOf = ({ id, name }: Guest, mac: string): NicSigns => {
       const [result, before] = [results.get(id), this.#nics.get(`${id} ${mac}`)];
       const { flows, hellos = [] } = (result?.known === true ? result.value.nics.get(mac) : undefined) ?? {};
       const last = flows === undefined ? before?.sample : { atMs, flows };

@@ -281,8 +281,8 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     if (plan.failoverCapacity?.state === "bad")
       note(`warning: while ${name} is in maintenance: ${plan.failoverCapacity.summary}`);
     const { manager } = await client.call("hosts.show", { params: { name: plan.host } }, { signal: requestTimeout() });
-    if (manager !== undefined)
-      note(`containers stay on ${name}, and its manager may still place guests there: use its maintenance mode, too`);
+    if (manager !== undefined && plan.managerStep === undefined)
+      note(`the manager of ${name} may still place guests there: use its maintenance mode, too`);
     if (options.dryRun === true) return { plan };
     if (options.json !== true) note(planText(plan, options.verbose));
     const waits = options.wait !== false;

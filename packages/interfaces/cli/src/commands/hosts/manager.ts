@@ -10,7 +10,7 @@ import type { ConfirmOptions } from "../../access/confirm.ts";
 import { withClient } from "../../access/open-client.ts";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
-import { managerListText, managerNotes, managerTestText } from "../../output/manager-text.ts";
+import { loginLines, managerListText, managerNotes, managerTestText } from "../../output/manager-text.ts";
 import { note, printJson, printText, writeDocumentTo } from "../../output/print.ts";
 
 interface AddOptions extends ConfirmOptions {
@@ -21,7 +21,10 @@ interface AddOptions extends ConfirmOptions {
   readonly cluster?: string;
   readonly name?: string;
   readonly allow?: "migrate";
+  readonly sshUser?: string;
 }
+
+type SshOptions = GlobalOptions & { readonly user?: string; readonly off?: boolean };
 
 type RecordOptions = GlobalOptions & { readonly out?: string; readonly force?: boolean };
 
@@ -37,6 +40,7 @@ export function addManagerCommands(program: Command): void {
     .option("--yes", "trust the certificate that the server presents now")
     .option("--cluster <name>", "cluster to read, if vCenter has several")
     .option("--name <name>", "name in Trunkline; default: the name of the cluster")
+    .option("--ssh-user <name>", "Proxmox VE: log in to the nodes as this user, to test VLANs with packets")
     .addOption(
       new Option("--allow <action>", "migrate: allow migrations on Proxmox VE; default: read only").choices([
         "migrate",
@@ -45,6 +49,15 @@ export function addManagerCommands(program: Command): void {
     .description("add a cluster, or replace its login; the secret is stored encrypted")
     .action(async (url: string, _: unknown, command: Command) => {
       await add(url, command.optsWithGlobals<AddOptions>());
+    });
+  group
+    .command("ssh")
+    .argument("[manager]", "name of the manager; default: the only one")
+    .addOption(new Option("--user <name>", "root, or a user with sudo; default: root").conflicts("off"))
+    .option("--off", "stop logging in")
+    .description("log in to the nodes of Proxmox VE, to test VLANs with packets and to measure traffic")
+    .action(async (name: string | undefined, _: unknown, command: Command) => {
+      await ssh(name, command.optsWithGlobals<SshOptions>());
     });
   group
     .command("list")
@@ -82,10 +95,10 @@ const acts = { acts: true, needsInventory: false } as const;
 
 async function add(url: string, options: AddOptions): Promise<void> {
   const login = await loginOf(options);
-  const { name, cluster, allow } = options;
+  const { name, cluster, allow, sshUser } = options;
   const added = await withClient(options, acts, async ({ client }) => {
     const fingerprint = options.fingerprint ?? (await confirmedFingerprint(client, url, options));
-    const body = { url, login, name, cluster, fingerprint, allows: allow === undefined ? [] : [allow] };
+    const body = { url, login, name, cluster, fingerprint, sshUser, allows: allow === undefined ? [] : [allow] };
     return await client.call("managers.add", { body }, { signal: requestTimeout("long") });
   });
   printTest(added, options, "was added");
@@ -113,6 +126,17 @@ async function confirmedFingerprint(client: Client, url: string, options: AddOpt
   note(`the certificate of ${identity.url} has the SHA-256 fingerprint ${identity.fingerprint}`);
   await confirm(options, `Does ${product} show the same fingerprint?`);
   return identity.fingerprint;
+}
+
+async function ssh(name: string | undefined, options: SshOptions): Promise<void> {
+  const body = { user: options.off === true ? null : (options.user ?? "root") };
+  const manager = await withClient(options, acts, async ({ client }) => {
+    const params = { name: name ?? (await onlyManager(client)) };
+    return await client.call("managers.ssh", { params, body }, { signal: requestTimeout("long") });
+  });
+  if (options.json === true) printJson({ manager });
+  else printText([loginLines(manager), managerNotes(manager)]);
+  if (manager.ssh?.nodes.some(({ state }) => state !== "works") === true) process.exitCode = 1;
 }
 
 async function list(options: GlobalOptions): Promise<void> {

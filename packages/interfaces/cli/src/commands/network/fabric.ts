@@ -2,16 +2,17 @@ import type { Command } from "commander";
 import {
   flowPath,
   gatewayAddressText,
-  withTraffic,
   indexFabric,
   networkVerdict,
+  placementOf,
+  sanitizedImport,
+  sprawlReport,
   trafficIndex,
   trafficProblems,
+  unsettledFindings,
+  withTraffic,
   withTrafficWarning,
-  placementOf,
-  sprawlReport,
   writeFabricDocument,
-  sanitizedImport,
 } from "@trunkline/fabric";
 import type { Fabric, Flow } from "@trunkline/fabric";
 import { TrunklineError, tableLines } from "@trunkline/model";
@@ -169,8 +170,9 @@ async function check(options: CheckOptions): Promise<void> {
     process.exitCode = effects.some(({ severity }) => severity === "block") ? exitCode.failed : exitCode.success;
     return;
   }
-  const findings = findingsOf(fabric, movesOf(options.move, fabric));
   const index = indexFabric(fabric);
+  const found = findingsOf(fabric, movesOf(options.move, fabric));
+  const findings = isWhatIf ? found : unsettledFindings(found, index, gaps.matrix);
   const verdict = withTrafficWarning(networkVerdict(index, gaps), trafficProblems(trafficIndex(index)));
   const summary = verdictLine("network", verdict);
   if (options.json === true) printJson({ findings, verdict, matrix: gaps.matrix });

@@ -1,5 +1,5 @@
 import { Button } from "@patternfly/react-core";
-import { isCriticalFinding, renderChanges } from "@trunkline/fabric";
+import { isCriticalFinding, renderChanges, unsettledFindings } from "@trunkline/fabric";
 import type { ConfigChange, Finding, FindingFigure } from "@trunkline/fabric";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { VerdictText } from "../../controls/verdict.tsx";
@@ -20,8 +20,8 @@ const severities = {
   info: { status: "info", text: "Info" },
 } as const;
 
-export function Findings({ index, verdict }: PartProps) {
-  const findings = findingsOf(index);
+export function Findings({ index, verdict, matrix }: PartProps) {
+  const findings = unsettledFindings(findingsOf(index), index, matrix);
   const address = useAddress();
   const blocking = findings.filter(isCriticalFinding);
   const allFixes = blocking.flatMap(({ fix = [] }) => fix);

@@ -150,7 +150,7 @@ function FabricView({ answer: { fabric, silent, documentProblem, matrix, readAt 
       <Stack>
         {Part === Findings && matrix !== undefined && <MatrixPanel matrix={matrix} showsFixes />}
         <div>
-          <Part index={index} verdict={verdict} isComplete={unread.length === 0} />
+          <Part matrix={matrix} index={index} verdict={verdict} isComplete={unread.length === 0} />
         </div>
         <ReadAt at={readAt} />
       </Stack>

@@ -1,7 +1,8 @@
 import type { FabricIndex } from "@trunkline/fabric";
-import type { StatusVerdict } from "@trunkline/model";
+import type { NetworkMatrix, StatusVerdict } from "@trunkline/model";
 
 export interface PartProps {
+  readonly matrix?: NetworkMatrix | undefined;
   readonly index: FabricIndex;
   readonly verdict: StatusVerdict;
   /** True if every device could be read. */

@@ -16,6 +16,7 @@ import type { Column } from "../../table/data-table.tsx";
 import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import { StayReason } from "./stay-reason.tsx";
+import { StayingGuests } from "./staying-guests.tsx";
 
 interface EvacuationPreviewProps {
   readonly host: HostName;
@@ -72,9 +73,12 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
 function Plan({ plan }: { readonly plan: EvacuationPlan }) {
   const { blocked, waves, stays, predictedMs, network, links, facts, unknowns } = plan;
   const rows = waves.flatMap((moves, index) => moves.map((move) => ({ ...move, source: plan.host, wave: index + 1 })));
-  if (rows.length === 0 && blocked.length === 0) {
-    return <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />;
-  }
+  if (rows.length === 0 && blocked.length === 0)
+    return plan.managerStep === undefined ? (
+      <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />
+    ) : (
+      <StayingGuests stays={stays} managerStep={plan.managerStep} />
+    );
   return (
     <Panels>
       {blocked.length > 0 && (
@@ -102,17 +106,7 @@ function Plan({ plan }: { readonly plan: EvacuationPlan }) {
       </Panel>
       <PlanUnknowns unknowns={unknowns} />
       {rows.length > 0 && <PlanNetwork moves={rows} facts={facts} links={links} checks={network} />}
-      {stays.length > 0 && (
-        <Panel title="Stays on this host">
-          <ul>
-            {stays.map(({ vm, name, why, options }) => (
-              <li key={vm}>
-                {name}: <StayReason why={why} options={options} />
-              </li>
-            ))}
-          </ul>
-        </Panel>
-      )}
+      <StayingGuests stays={stays} managerStep={plan.managerStep} />
     </Panels>
   );
 }

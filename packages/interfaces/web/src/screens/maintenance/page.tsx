@@ -17,6 +17,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { EvacuatedVms } from "./evacuated-vms.tsx";
 import { EvacuationPreview } from "./evacuation-preview.tsx";
+import { StayingGuests } from "./staying-guests.tsx";
 
 type Status = AnswerOf<"maintenance.show">;
 
@@ -30,15 +31,16 @@ function EvacuationStatus({ status, isManaged }: { readonly status: Status; read
     <>
       {maintenance === "in" && (
         <StateView
-          kind="all-good"
+          kind={containers === undefined ? "all-good" : "not-checked"}
           title={`${host} is in maintenance mode`}
           what={
             isManaged
-              ? `${containers === undefined ? "" : `These containers still run here: ${containers.join(", ")}. `}The manager may still place guests here. Check the host in its manager before you service it.`
+              ? `${containers === undefined ? "" : `These containers still run here: ${containers.join(", ")}. `}Check the host in its manager before you service it.`
               : "You can service it or power it off."
           }
         />
       )}
+      <StayingGuests stays={evacuation.stays} managerStep={evacuation.managerStep} />
       {hasBar && <PlanProgress name={`Evacuation of ${host}`} progress={progress} />}
       {vms.length > 0 && (
         <>

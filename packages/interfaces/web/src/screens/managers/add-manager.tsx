@@ -14,6 +14,7 @@ const fields = {
   token: { label: "API token", example: "USER@REALM!NAME=SECRET", type: "password" },
   user: { label: "User", example: "trunkline@vsphere.local", type: "text" },
   password: { label: "Password", example: "", type: "password" },
+  sshUser: { label: "ssh user for the nodes", example: "root; without it, no packets are tested", type: "text" },
   cluster: { label: "Cluster", example: "needed if vCenter has several", type: "text" },
   name: { label: "Name", example: "default: name of the cluster", type: "text" },
 } as const;
@@ -26,7 +27,15 @@ export interface AddManagerProps {
 }
 
 export function AddManager({ onAdded, onClose }: AddManagerProps) {
-  const [typed, setTyped] = useState({ url: "", token: "", user: "", password: "", cluster: "", name: "" });
+  const [typed, setTyped] = useState({
+    url: "",
+    token: "",
+    user: "",
+    password: "",
+    sshUser: "",
+    cluster: "",
+    name: "",
+  });
   const [checkedUrl, setCheckedUrl] = useState<string>();
   const [confirmed, setConfirmed] = useState<string>();
   const [mayMigrate, setMayMigrate] = useState(false);
@@ -52,6 +61,7 @@ export function AddManager({ onAdded, onClose }: AddManagerProps) {
         : ({ kind: "password", user, password } as const),
       ...(identity.isSigned ? {} : { fingerprint: identity.fingerprint }),
       ...(isProxmox || cluster === "" ? {} : { cluster }),
+      ...(isProxmox && typed.sshUser.trim() !== "" && { sshUser: typed.sshUser.trim() }),
       ...(name === "" ? {} : { name }),
       allows: isProxmox && mayMigrate ? ["migrate" as const] : [],
     };
@@ -98,7 +108,9 @@ export function AddManager({ onAdded, onClose }: AddManagerProps) {
         />
       )}
       {identity !== undefined &&
-        (isProxmox ? (["token", "name"] as const) : (["user", "password", "cluster", "name"] as const)).map(field)}
+        (isProxmox ? (["token", "sshUser", "name"] as const) : (["user", "password", "cluster", "name"] as const)).map(
+          field,
+        )}
       {isProxmox && (
         <Checkbox
           id="manager-migrate"

@@ -18,6 +18,7 @@ import { plural, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { AddManager } from "./add-manager.tsx";
+import { NodeLogins } from "./node-logins.tsx";
 
 export function Page() {
   const managers = useAnswer("managers.list", {});
@@ -79,7 +80,7 @@ function ManagerPanel({
   };
   return (
     <Panel title={manager.name} beside={<ManagerState manager={manager} />}>
-      <Facts rows={[...factsOf(manager), ...testFacts(test.data ?? added)]} />
+      <Facts rows={[...factsOf(manager), ...testFacts(manager, test.data ?? added)]} />
       <div>
         <ActButton needs="operator" variant="link" isPending={test.isFetching} onAct={() => void runTest()}>
           Test
@@ -122,6 +123,7 @@ function factsOf(manager: ManagerStatus) {
     ["Cluster", cluster],
     ["Address", url],
     ["Login", login],
+    ...(product === "proxmox" ? [["ssh login", <NodeLogins key="ssh" manager={manager} />] as const] : []),
     ["Allowed", allows.includes("migrate") ? "Migrations" : "Read only"],
     [
       "Hosts",
@@ -136,7 +138,7 @@ function factsOf(manager: ManagerStatus) {
   ] as const;
 }
 
-function testFacts(test: ManagerTest | undefined): readonly (readonly [string, string])[] {
+function testFacts({ ssh }: ManagerStatus, test: ManagerTest | undefined): readonly (readonly [string, string])[] {
   if (test === undefined) return [];
   const { cannotMigrate, openUplinks } = test;
   const uplinks = openUplinks.map(({ device, port }) => `${device}/${port}`).join(", ");
@@ -145,6 +147,11 @@ function testFacts(test: ManagerTest | undefined): readonly (readonly [string, s
       "Rights for migrations",
       cannotMigrate === null ? "Sufficient" : withFix(cannotMigrate.message, cannotMigrate.fix),
     ],
-    ["Uplinks without a switch port", uplinks === "" ? "None" : `${uplinks}. Their VLANs cannot be checked.`],
+    [
+      "Uplinks without a switch port",
+      uplinks === ""
+        ? "None"
+        : `${uplinks}. ${ssh === undefined ? "Their VLANs cannot be checked." : "Only packets can test their VLANs."}`,
+    ],
   ];
 }

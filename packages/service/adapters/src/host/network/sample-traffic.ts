@@ -38,7 +38,7 @@ export async function sampleTraffic(
 ): Promise<Known<readonly Known<NicSample>[]>> {
   const links = await askShell(shell, inSystemPath(listLinks), signal, ({ stdout }) => parseLinks(stdout));
   if (!links.known) return links;
-  const taps = nics.map(({ mac }) => tapOf(mac, links.value));
+  const taps = nics.map((nic) => tapOf(nic, links.value));
   const words = nics.flatMap(({ mac, bytesPerSample, hearsHellos }, at) => {
     const tap = taps[at];
     return tap === undefined ? [] : [at, tap, mac.replaceAll(":", ""), bytesPerSample, hearsHellos].map(String);
@@ -60,7 +60,8 @@ export async function sampleTraffic(
 }
 
 /** libvirt gives a tap device the address of its NIC with another first byte, and a macvtap device the same address. */
-function tapOf(mac: string, links: readonly HostLink[]): string | undefined {
+function tapOf({ mac, device }: SampledNic, links: readonly HostLink[]): string | undefined {
+  if (device !== undefined) return links.find(({ name }) => name === device)?.name;
   const found = links.filter((link) =>
     link.kind === "macvtap"
       ? link.mac === mac

@@ -1,5 +1,5 @@
 /** Reads a cluster of Proxmox VE, and keeps the last values of everything that cannot be read in a later cycle. */
-import { isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import { TrunklineError, defined, hostName } from "@trunkline/model";
 import type {
   ManagedHost,
@@ -250,7 +250,7 @@ export class ProxmoxReader {
   #hostOf(
     name: string,
     network: ManagedHostNetwork | undefined,
-    { resources, silent }: Cycle,
+    { state, resources, silent }: Cycle,
     readAt: string,
   ): ManagedHost {
     const [known, why] = [this.#hosts.get(name), silent.get(name)];
@@ -258,9 +258,10 @@ export class ProxmoxReader {
     const own = resources.filter(({ node }) => node === name);
     const { cpu, maxcpu, mem, maxmem, hastate } = own.find(({ type }) => type === "node") ?? {};
     const containers = own.filter(({ type, status }) => type === "lxc" && status === "running");
+    const { ip = "" } = state.nodes.find((node) => node.name === name) ?? {};
     return {
       name: hostName(name),
-      ...defined({ silent: why }),
+      ...defined({ silent: why, address: isIP(ip) === 0 ? undefined : ip }),
       observedAt: why === undefined ? readAt : null,
       isInMaintenance: hastate === "maintenance",
       cpuThreads: maxcpu ?? known?.cpuThreads ?? null,

@@ -8,6 +8,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export interface StandInNode {
   readonly name: string;
+  readonly ip?: string;
   /** The entries of /nodes/NODE/network. Default: `vlanAwareBridge()`. */
   interfaces?: readonly Fields[];
   kernelBridges?: readonly Fields[];
@@ -27,6 +28,7 @@ export interface StandInVm {
   memoryMiB?: number;
   status?: string;
   isHaManaged?: boolean;
+  readonly isContainer?: boolean;
   lock?: string | undefined;
   /** Further fields of its configuration, and of the answer to its preconditions. */
   config?: Fields;
@@ -180,7 +182,7 @@ export class StandInCluster {
     if (rest === "/sdn/zones/localnetwork/bridges") return ok(node.kernelBridges ?? []);
     if (this.settings.has(path)) return ok(this.settings.get(path));
     if (rest.startsWith("/tasks")) return this.#ofTasks(name, user, method, rest, params);
-    const [, vmid, action] = /^\/qemu\/(\d+)\/(.+)$/.exec(rest) ?? [];
+    const [, vmid, action] = /^\/(?:qemu|lxc)\/(\d+)\/(.+)$/.exec(rest) ?? [];
     if (vmid === undefined) return refusal(501, `Method '${method} ${path}' not implemented`);
     const needed = action === "migrate" ? "VM.Migrate" : "VM.Audit";
     if (!has(needed)) return forbidden(`/vms/${vmid}`, needed);
@@ -216,7 +218,12 @@ export class StandInCluster {
     if (path !== "/version" && !privileges.includes("Sys.Audit")) return forbidden("/", "Sys.Audit");
     if (this.settings.has(path)) return ok(this.settings.get(path));
     if (path === "/cluster/status") {
-      const nodes = this.nodes.map(({ name }) => ({ type: "node", name, online: Number(this.#reaches(asked, name)) }));
+      const nodes = this.nodes.map(({ name, ip }) => ({
+        type: "node",
+        name,
+        ip,
+        online: Number(this.#reaches(asked, name)),
+      }));
       return ok([{ type: "cluster", name: this.name, quorate: Number(this.#hasQuorum(asked)) }, ...nodes]);
     }
     if (path === "/cluster/ha/resources")
@@ -244,22 +251,24 @@ export class StandInCluster {
       mem: 2 ** 30,
       maxmem: memoryMiB * 2 ** 20,
     }));
-    const vms = this.vms.map(({ vmid, name, node, status = "running", memoryMiB = 192, lock, isHaManaged }) => ({
-      type: "qemu",
-      id: `qemu/${vmid}`,
-      vmid,
-      name,
-      node,
-      status,
-      lock,
-      hastate: isHaManaged === true ? "started" : undefined,
-      template: 0,
-      cpu: 0.05,
-      maxcpu: 1,
-      mem: memoryMiB * 2 ** 19,
-      maxmem: memoryMiB * 2 ** 20,
-      uptime: 60,
-    }));
+    const vms = this.vms.map(
+      ({ vmid, name, node, status = "running", memoryMiB = 192, lock, isHaManaged, isContainer }) => ({
+        type: isContainer === true ? "lxc" : "qemu",
+        id: `${isContainer === true ? "lxc" : "qemu"}/${vmid}`,
+        vmid,
+        name,
+        node,
+        status,
+        lock,
+        hastate: isHaManaged === true ? "started" : undefined,
+        template: 0,
+        cpu: 0.05,
+        maxcpu: 1,
+        mem: memoryMiB * 2 ** 19,
+        maxmem: memoryMiB * 2 ** 20,
+        uptime: 60,
+      }),
+    );
     return [...(seesVms && type !== "node" ? vms : []), ...(type === "vm" ? [] : nodes)];
   }
 

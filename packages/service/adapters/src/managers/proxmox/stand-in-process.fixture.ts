@@ -15,11 +15,18 @@ import type { StandInSpec } from "./stand-in.fixture.ts";
 interface ProcessSpec extends StandInSpec {
   /** A shell script that really migrates. Its arguments are the VM's name, the source and the target. */
   readonly script?: string;
+  /** See `StandInCluster.settings`. */
+  readonly settings?: Readonly<Record<string, unknown>>;
 }
 
 const input = createInterface(process.stdin)[Symbol.asyncIterator]();
-const { script, ...spec } = JSON.parse(process.argv[2] ?? String((await input.next()).value)) as ProcessSpec;
+const {
+  script,
+  settings = {},
+  ...spec
+} = JSON.parse(process.argv[2] ?? String((await input.next()).value)) as ProcessSpec;
 await using pve = await startProxmox(spec);
+for (const [path, data] of Object.entries(settings)) pve.cluster.settings.set(path, data);
 if (script !== undefined)
   pve.cluster.carryOut = async ({ vm, source, target, signal }) => {
     await promisify(execFile)("sh", ["-ec", script, "migrate", vm.name, source, target], { signal });

@@ -7,6 +7,7 @@ import { networkingOf } from "../../network/host-bridges.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { testNetworks } from "../../readiness/test-networks.ts";
 import { BridgedHosts, objectionsTo, on } from "./bridged-hosts.fixture.ts";
+import { networkEnd } from "../../readiness/network-end.ts";
 
 const never = new AbortController().signal;
 
@@ -47,7 +48,7 @@ describe.runIf(process.getuid?.() === 0)("the switch sees no invented address", 
       ),
     );
     const networks = usedNetworks([{ vm: vm({ nics: [nic({ vlans: [] })] }), host: hostName("h1") }], hosts);
-    const cells = await testNetworks(world, { networks, hosts }, never);
+    const cells = await testNetworks(world, { networks, hosts, endOf: networkEnd }, never);
     expect(cells.find(({ host, by }) => host === "h2" && by === "cluster")?.state).toBe(state);
     expect(inventedAddresses()).toEqual([]);
   });

@@ -16,6 +16,7 @@ import { networkingOf } from "../../network/host-bridges.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { testNetworks } from "../../readiness/test-networks.ts";
 import type { TargetWatch } from "./target-storage.ts";
+import { networkEnd } from "../../readiness/network-end.ts";
 
 const limits = {
   pollMs: 1_000,
@@ -114,7 +115,7 @@ export class TargetNetwork implements TargetWatch {
           async (host) => [host, await networkingOf(world, host, reading, signal)] as const,
         ),
       );
-      const question = { networks: [...only.keys()], hosts: new Map(hosts), only };
+      const question = { networks: [...only.keys()], hosts: new Map(hosts), endOf: networkEnd, only };
       const ofTarget = (host: HostName): void => (host === this.#request.target ? onDoubt() : undefined);
       record.add(await testNetworks(world, { ...question, onDoubt: ofTarget }, signal));
     }

@@ -18,7 +18,7 @@ import { TrunklineError, holdsMemory } from "@trunkline/model";
 import type { ManagedVm, ManagerReading, MoveRequest, CheckResult, HostName } from "@trunkline/model";
 import { managedError } from "@trunkline/ports";
 import type { Journal, ManagedCluster } from "@trunkline/ports";
-import type { ManagedCopy } from "@trunkline/migration";
+import type { ManagedCopy, NodeTests } from "@trunkline/migration";
 import { evpnMoves } from "../../facts/network/evpn-moves.ts";
 import type { TaggedVm } from "../../facts/network/evpn-moves.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
@@ -27,6 +27,9 @@ import { askManagedFabric } from "../../network/fabric-view.ts";
 import type { FabricAnswer } from "../../plane/control-plane.ts";
 import { checkPlacement } from "../check-placement.ts";
 import type { JudgedMove, MoveContext } from "../judged-move.ts";
+import { nodeTests, testedCluster } from "../../knowledge/tested-clusters.ts";
+import { testNodesFor, testNodesOnce } from "../../readiness/test-nodes.ts";
+import type { TestedCluster } from "../../knowledge/tested-clusters.ts";
 
 const limits = {
   /** Finished migrations of the source from which the rate is learned. */
@@ -105,10 +108,12 @@ export async function judgeManagedMove(
     };
     return [...(await cluster.manager().precheck(move, timeout)), ...own];
   };
-  const [{ fabric, documentProblem }, [verdict = [], ...verdicts], earlier] = await Promise.all([
+  const nodes = testedCluster(cluster);
+  const [{ fabric, documentProblem }, [verdict = [], ...verdicts], earlier, tests] = await Promise.all([
     fabricAnswer,
     Promise.all(group.map(precheck)),
     journal.pageMoves({ host: vm.host, isOver: true, limit: limits.earlierMoves }),
+    nodes && packetTests(world, nodes, { guests: group, target, isPlanned: planView !== undefined }, signal),
   ]);
 
   const disks = [...copies.values()].flat();
@@ -141,6 +146,7 @@ export async function judgeManagedMove(
     target,
     fabric,
     fabricProblem: documentProblem,
+    tests,
     silence: silence?.why,
     arrivingMiB,
     limitBps,
@@ -197,6 +203,18 @@ export async function judgeManagedMove(
   };
   const blockedForMs = isBlockedByCount ? counted.blockedForMs : undefined;
   return { request, vm, fabric, checks, predicted, network, blockedForMs };
+}
+
+/** A plan uses the last test of all nodes. A single migration gets a new one. */
+async function packetTests(
+  world: InformedWorld,
+  nodes: TestedCluster,
+  move: { readonly guests: readonly ManagedVm[]; readonly target: HostName; readonly isPlanned: boolean },
+  signal: AbortSignal,
+): Promise<NodeTests> {
+  const since = world.clock.timestamp();
+  await (move.isPlanned ? testNodesOnce(world, nodes, signal) : testNodesFor(world, nodes, move, signal));
+  return nodeTests(world, nodes, move.isPlanned ? undefined : since);
 }
 
 const arrivalOf = (target: HostName) => (guest: ManagedVm) => ({
