@@ -18,7 +18,22 @@ const cdataKey = "#cdata";
 const attributesKey = ":@";
 const attributePrefix = "@_";
 
+/** The checks of one migration read the same definition many times. Trees never change, so callers can share them. */
+const recentTrees = new Map<string, XmlElement>();
+const recent = { documents: 32, characters: 32_768 } as const;
+
 export function parseXml(text: string): XmlElement {
+  const tree = recentTrees.get(text) ?? treeOf(text);
+  recentTrees.delete(text);
+  if (text.length <= recent.characters) recentTrees.set(text, tree);
+  for (const oldest of recentTrees.keys()) {
+    if (recentTrees.size <= recent.documents) break;
+    recentTrees.delete(oldest);
+  }
+  return tree;
+}
+
+function treeOf(text: string): XmlElement {
   if (text.length > MAX_XML_CHARACTERS) {
     throw new XmlError(`The document has ${text.length} characters; the maximum is ${MAX_XML_CHARACTERS}.`);
   }

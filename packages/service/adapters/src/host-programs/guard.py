@@ -188,6 +188,7 @@ class Guard:
         emit(hasEnded=True)
 
 
-guard = Guard()
-start(guard.watch)
-serve(guard.handle, guard.give_up)
+def main() -> None:
+    guard = Guard()
+    start(guard.watch)
+    serve(guard.handle, guard.give_up)

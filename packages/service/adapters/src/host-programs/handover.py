@@ -205,4 +205,5 @@ def answer(request: Message) -> Message:
     return sources[0].handle(request) if sources else targets[0].handle(request) if targets else {}
 
 
-serve(answer, lambda: targets[0].finish() if targets else None)
+def main() -> None:
+    serve(answer, lambda: targets[0].finish() if targets else None)

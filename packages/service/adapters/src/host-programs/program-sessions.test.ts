@@ -16,20 +16,34 @@ async function started(sessions: ProgramSessions) {
   onTestFinished(async () => await program.close());
   await program.ask({}, signal);
   const pid = Number(execFileSync("pgrep", ["-f", label]));
-  return { program, pid, shell: Number(execFileSync("ps", ["-o", "ppid=", String(pid)])) };
+  return { program, pid, launcher: Number(execFileSync("ps", ["-o", "ppid=", String(pid)])) };
 }
 
 describe.skipIf(!hasPython)(`sessions (python3 is ${hasPython ? "" : "not "}installed)`, { timeout: 120_000 }, () => {
-  test("a session runs the next program only after an end on request", async () => {
+  test("runs share a launcher, and one that hangs, fails or is killed does not disturb the others", async () => {
     const sessions = new ProgramSessions();
     onTestFinished(() => sessions.close());
-    const first = await started(sessions);
-    await first.program.close();
-    first.program.tell({ late: true });
-    const second = await started(sessions);
-    process.kill(second.pid, "SIGKILL");
-    expect((await second.program.ended).message).toContain("it was killed");
-    const third = await started(sessions);
-    expect([second.shell === first.shell, third.shell === first.shell]).toEqual([true, false]);
+    const [stopped, failing, healthy] = [await started(sessions), await started(sessions), await started(sessions)];
+    expect(new Set([stopped.launcher, failing.launcher, healthy.launcher]).size).toBe(1);
+    process.kill(stopped.pid, "SIGSTOP");
+    stopped.program.tell({ padding: "x".repeat(1 << 20) });
+    failing.program.tell({ receive: {} });
+    expect((await failing.program.ended).message).toContain("receive() missing");
+    await healthy.program.ask({ padding: "x".repeat(1 << 20) }, signal);
+    process.kill(stopped.pid, "SIGKILL");
+    expect((await stopped.program.ended).message).toContain("it was killed");
+    await expect(healthy.program.ask({}, signal)).resolves.toHaveProperty("sentBytes");
+  });
+
+  test("the runs of a killed launcher end, and the next run gets a new one", async () => {
+    const sessions = new ProgramSessions();
+    onTestFinished(() => sessions.close());
+    const [first, second] = [await started(sessions), await started(sessions)];
+    process.kill(first.launcher, "SIGKILL");
+    await Promise.all([first.program.ended, second.program.ended]);
+    const isRunning = ({ pid }: typeof first): boolean =>
+      /^[^Z]/.test(spawnSync("ps", ["-o", "stat=", String(pid)], { encoding: "utf8" }).stdout);
+    await expect.poll(() => [first, second].some(isRunning)).toBe(false);
+    expect((await started(sessions)).launcher).not.toBe(first.launcher);
   });
 });

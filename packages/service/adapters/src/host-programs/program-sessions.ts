@@ -1,119 +1,151 @@
 /**
- * Shells that run one program after another. A new ssh session costs several times more processor time than a program's
- * start, and an evacuation starts three programs for each VM.
+ * Connections to launcher.py, each of which runs one program many times. A new ssh session and a new Python cost ten
+ * times more processor time than a run, and an evacuation needs three runs for each VM.
  */
 import type { ChildProcess } from "node:child_process";
-import { commandLine, messageOf, remembered } from "@trunkline/model";
+import { messageOf } from "@trunkline/model";
 import { lastLine } from "../shell/commands.ts";
+import { sudo } from "../shell/privileges.ts";
 import { linesOf, spawnWith } from "../system/spawn-with.ts";
+import { commonSources, programSources } from "./sources.ts";
 
 const limits = {
   idleMs: 5_000,
   stderrCharacters: 1_024,
 } as const;
 
-const freeMark = "trunkline-session is free";
-/**
- * Only a program that was asked to end exits with 75 (runtime.py). After any other end, the rest of its input must not
- * be read as commands.
- */
-const loop = `while read -r line; do eval "$line"; status=$?; [ $status = 75 ] || exit $status; echo; echo ${freeMark}; done`;
-/** The shell's status after a signal. 255 is an error of ssh. */
-const isKilled = (status: number | null): boolean => status !== null && status > 128 && status < 255;
+export interface Program {
+  readonly name: keyof typeof programSources;
+  readonly needsRoot?: boolean;
+}
 
 export interface SessionUser {
-  readonly onLine: (line: string) => void;
-  /** @param why undefined if the program ended on request, so that the session can run another one. */
+  /** Gets each message of the run, in JSON. */
+  readonly onMessage: (text: string) => void;
+  /** @param why undefined if the run ended after its input. */
   readonly onEnd: (why: string | undefined) => void;
 }
 
+/** Has no single quotes or line breaks, so that every login shell passes it on unchanged. */
+const loader = [
+  "import json, sys",
+  "sources = json.loads(sys.stdin.buffer.readline())",
+  'runtime = sys.modules["runtime"] = type(sys)("runtime")',
+  "spaces = [vars(runtime), {}, {}]",
+  "list(map(exec, sources, spaces))",
+  'spaces[1]["launch"](spaces[2]["main"])',
+].join("; ");
+/** Other lines come from the login. */
+const launcherLine = /^trunkline-program (\d+) (says|ends) /;
+const killed = "it was killed, or it hung";
+
+/** Prefers the distribution's Python, and keeps it from loading modules of the user. */
+export function launcherCommand({ name, needsRoot = false }: Program): readonly string[] {
+  const asRoot = needsRoot ? `[ "$(id -u)" = 0 ] || exec ${sudo} "$@"; ` : "";
+  return ["sh", "-c", `PATH=/usr/bin:$PATH; ${asRoot}exec "$@"`, "sh", "python3", "-IBSc", loader, `trunkline-${name}`];
+}
+
+export const sourceLine = ({ name }: Program): string =>
+  `${JSON.stringify([...commonSources, programSources[name]])}\n`;
+
+/** @param message the words for the process list, which start the run; a request; or nothing, which ends its input. */
+export const runLine = (run: number, message?: object): string => `${run} ${JSON.stringify(message) ?? ""}\n`;
+
 export class ProgramSession {
-  isOpen = true;
+  /** False after the end, and after a run that did not end in time: the connection may be dead. */
+  isUsable = true;
   readonly #child: ChildProcess;
-  #user: SessionUser | undefined;
+  readonly #name: string;
+  readonly #idleMs: number;
+  readonly #runs = new Map<number, SessionUser & { lastWords?: string }>();
+  #lastRun = 0;
+  #idle: NodeJS.Timeout | undefined;
   #stderr = "";
 
-  constructor(prefix: readonly string[]) {
+  /** @param idleMs time for which the session waits for another run. */
+  constructor(prefix: readonly string[], program: Program, idleMs = 0) {
+    this.#name = program.name;
+    this.#idleMs = idleMs;
     // Without its own process group, Ctrl-C would break the migration instead of cancelling it.
-    const child = (this.#child = spawnWith(prefix, ["sh", "-c", loop], { stdio: "pipe", detached: true }));
-    child.stdin?.on("error", () => undefined);
+    const child = (this.#child = spawnWith(prefix, launcherCommand(program), { stdio: "pipe", detached: true }));
+    child.stdin?.on("error", () => undefined).write(sourceLine(program));
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-limits.stderrCharacters);
     });
-    linesOf(child.stdout).on("line", (line) => (line === freeMark ? this.#release() : this.#user?.onLine(line)));
+    linesOf(child.stdout).on("line", (line) => this.#take(line));
     const close = (why: string): void => {
-      this.isOpen = false;
-      this.#release(why);
+      this.isUsable = false;
+      for (const run of this.#runs.keys()) this.#release(run, why);
     };
     child.on("error", (error) => close(messageOf(error)));
-    child.once("close", (status) =>
-      close((isKilled(status) ? "" : lastLine(this.#stderr)) || "it was killed, or it hung"),
-    );
+    child.once("close", () => close(lastLine(this.#stderr) || killed));
   }
 
-  run(command: readonly string[], user: SessionUser): void {
-    this.#user = user;
-    this.#stderr = "";
-    this.write(`${commandLine(command.map((word) => word.replaceAll("\n", " ")))}\n`);
+  /** @returns the number of the run. */
+  start(label: readonly string[], user: SessionUser): number {
+    clearTimeout(this.#idle);
+    this.#runs.set((this.#lastRun += 1), { ...user });
+    this.send(this.#lastRun, ["python3", `trunkline-${this.#name}`, ...label]);
+    return this.#lastRun;
   }
 
-  write(text: string): void {
-    if (this.#child.stdin?.writable === true) this.#child.stdin.write(text);
+  send(run: number, message?: object): void {
+    if (this.#child.stdin?.writable === true) this.#child.stdin.write(runLine(run, message));
   }
 
-  end(): void {
-    this.#child.stdin?.end();
+  /** Stops waiting for a run whose input has ended. */
+  abandon(run: number): void {
+    this.isUsable = false;
+    this.#release(run, killed);
   }
 
-  kill(): void {
+  /** Ends the session as soon as it has no runs. */
+  retire(): void {
+    this.isUsable = false;
+    clearTimeout(this.#idle);
+    if (this.#runs.size > 0) return;
+    // A run with last work to do needs neither the connection nor the launcher.
     this.#child.kill("SIGTERM");
     this.#child.unref();
     for (const stream of this.#child.stdio) stream?.destroy();
   }
 
-  #release(why?: string): void {
-    const user = this.#user;
-    this.#user = undefined;
+  #take(line: string): void {
+    const [head = "", number, verb] = launcherLine.exec(line) ?? [];
+    const [user, text] = [this.#runs.get(Number(number)), line.slice(head.length)];
+    if (user === undefined) return;
+    if (verb === "ends") this.#release(Number(number), text === "0" ? undefined : (user.lastWords ?? killed));
+    else if (text.startsWith("{")) user.onMessage(text);
+    else if (text !== "") user.lastWords = text;
+  }
+
+  #release(run: number, why: string | undefined): void {
+    const user = this.#runs.get(run);
+    if (user === undefined) return;
+    this.#runs.delete(run);
+    if (this.#runs.size === 0) this.#idle = setTimeout(() => this.retire(), this.isUsable ? this.#idleMs : 0);
     // The callers of the last answers get them first.
-    setImmediate(() => user?.onEnd(why));
+    setImmediate(() => user.onEnd(why));
   }
 }
 
-/** Keeps free sessions for a few seconds. */
+/** Lets all runs of a program on a host share a session. */
 export class ProgramSessions {
-  readonly #free = new Map<string, Map<ProgramSession, NodeJS.Timeout>>();
+  readonly #sessions = new Map<string, ProgramSession>();
   #isClosed = false;
 
-  take(prefix: readonly string[]): ProgramSession {
-    const free = this.#freeAt(prefix);
-    for (const [session, timer] of free) {
-      clearTimeout(timer);
-      free.delete(session);
-      if (session.isOpen) return session;
-    }
-    return new ProgramSession(prefix);
-  }
-
-  giveBack(prefix: readonly string[], session: ProgramSession): void {
-    if (this.#isClosed) return session.end();
-    const free = this.#freeAt(prefix);
-    const end = (): void => {
-      free.delete(session);
-      session.end();
-    };
-    free.set(session, setTimeout(end, limits.idleMs));
+  of(prefix: readonly string[], program: Program): ProgramSession {
+    if (this.#isClosed) return new ProgramSession(prefix, program);
+    const key = JSON.stringify([prefix, program.name, program.needsRoot]);
+    const known = this.#sessions.get(key);
+    const session = known?.isUsable === true ? known : new ProgramSession(prefix, program, limits.idleMs);
+    this.#sessions.set(key, session);
+    return session;
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const [session, timer] of [...this.#free.values()].flatMap((free) => [...free])) {
-      clearTimeout(timer);
-      session.end();
-    }
-    this.#free.clear();
-  }
-
-  #freeAt(prefix: readonly string[]): Map<ProgramSession, NodeJS.Timeout> {
-    return remembered(this.#free, JSON.stringify(prefix), () => new Map());
+    for (const session of this.#sessions.values()) session.retire();
+    this.#sessions.clear();
   }
 }

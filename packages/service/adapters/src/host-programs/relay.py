@@ -327,4 +327,5 @@ def answer(request: Message) -> Message:
     return {"ports": send(**request["send"]) if "send" in request else {}, "sentBytes": dict(sent_bytes)}
 
 
-serve(answer)
+def main() -> None:
+    serve(answer)

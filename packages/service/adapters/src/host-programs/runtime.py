@@ -1,9 +1,9 @@
 """What all programs on hosts have in common. See host-program.ts.
 
 Each line of standard input is a request in JSON, and gets one line as its answer. A program may also send events. It
-needs Python 3.6, writes no files, and ends with its input or with the request "end".
+needs Python 3.6, writes no files, and ends with its input. Loading it has no effect: its function `main` starts it.
 """
-import ctypes, json, os, queue, signal, struct, sys, threading, time
+import ctypes, json, os, queue, signal, struct, threading, time
 from typing import Any, Callable, Dict, List
 
 Message = Dict[str, Any]
@@ -15,17 +15,14 @@ ORPHAN_S = 60
 # Longest time for the last work of a program, and then for its last lines.
 FINISH_S, FLUSH_S = 600, 1
 TICK_S = 0.5
-# Tells the shell that no input is left, so that it may run another program. See program-sessions.ts.
-ENDED_ON_REQUEST = 75
 
 last_request = time.monotonic()
-exit_status = 0
 lines: "queue.Queue[bytes]" = queue.Queue()
 
 
 def send(message: Message) -> None:
     """Never waits, because the controller may have stopped reading."""
-    lines.put(b"\ntrunkline-program " + json.dumps(message).encode() + b"\n")
+    lines.put(json.dumps(message).encode() + b"\n")
 
 
 def emit(**fields: Any) -> None:
@@ -34,7 +31,7 @@ def emit(**fields: Any) -> None:
 
 def fail(why: object) -> None:
     try:
-        os.write(2, "{}\n".format(why).encode())
+        os.write(2, "\n{}\n".format(why).encode())
     finally:
         os._exit(1)
 
@@ -63,16 +60,12 @@ def write_lines() -> None:
 
 
 def read_requests(handle: Callable[[Message], Message]) -> None:
-    global last_request, exit_status
-    for line in sys.stdin.buffer:
+    global last_request
+    for line in open(0, "rb", closefd=False):
         # The controller may die in the middle of a line.
         if line.endswith(b"\n"):
             last_request = time.monotonic()
-            request = json.loads(line)
-            if "end" in request:
-                exit_status = ENDED_ON_REQUEST
-                return
-            send({"answer": handle(request)})
+            send({"answer": handle(json.loads(line))})
 
 
 def create_watchdog() -> Callable[[], None]:
@@ -92,7 +85,8 @@ def create_watchdog() -> Callable[[], None]:
 
 def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lambda: None) -> None:
     """Answers requests until the input ends, the controller is silent or a signal arrives. Then runs `finish`."""
-    postpone = create_watchdog()
+    global last_request
+    postpone, last_request = create_watchdog(), time.monotonic()
     signals: List[int] = []
     for number in signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, lambda received, _frame: signals.append(received))
@@ -108,4 +102,4 @@ def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lam
     wait_for(start(finish), lambda: time.monotonic() > deadline)
     lines.put(b"")
     writer.join(FLUSH_S)
-    os._exit(exit_status)
+    os._exit(0)
