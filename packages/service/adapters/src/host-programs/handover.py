@@ -24,7 +24,7 @@ MOST_BYTES, MOST_FRAMES = 4 << 20, 10000
 CHEAP_FRAMES, CHEAP_BYTES, NEAR_S = 2000, 20 << 20, 5
 # At its stop, QEMU may discard one frame of each queue and hold another (net_vm_change_state_handler, tap_send).
 REPEATED_FRAMES, REPEATED_S = 2, 2
-POLL_S = 0.02
+POLL_S, QUIET_S = 0.02, 0.25
 DRAIN_S = 0.5
 
 
@@ -144,6 +144,8 @@ class Source:
         counted_at, counted = time.monotonic(), (0, 0)
         while self.allowed_bytes == 0:
             time.sleep(POLL_S)
+            if self.captures and not any(len(one.unread) > one.repeated for one in self.captures):
+                select.select([one.wire for one in self.captures], [], [], QUIET_S)
             with self.lock:
                 self.pump()
                 now, totals = time.monotonic(), (sum(one.seen for one in self.captures), sum(one.seen_bytes for one in self.captures))

@@ -33,6 +33,7 @@ export class Surveyor {
   /** Set while a survey waits for libvirt. */
   #waiting: Waiting | undefined;
 
+  /** @param other the surveyor that reads the load. This one then leaves the load out. */
   constructor(host: HostName, layouts: StatsLayouts, other?: Surveyor) {
     this.#host = host;
     this.#layouts = layouts;
@@ -119,7 +120,7 @@ export class Surveyor {
         constants,
         reportsCpuTime,
         pages: new HugePageReader(connection, cells),
-        figures: new VmFiguresReader(this.#layouts),
+        figures: new VmFiguresReader(this.#layouts, this.#other === undefined ? "load" : "summary"),
         descriptions: new VmDescriptions(connection),
         undescribed: new Set(),
       };

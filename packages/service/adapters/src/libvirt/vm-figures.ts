@@ -20,11 +20,13 @@ export interface VmFigures {
   readonly txBytes: number | undefined;
 }
 
-/**
- * `noWait` returns partial statistics for a VM in a long job, so that it does not delay the reply for the whole host.
- */
-const groups =
-  statsGroups.state | statsGroups.cpuTotal | statsGroups.balloon | statsGroups.vcpu | statsGroups.interface;
+/** The load costs three more questions to each QEMU. */
+const groupsOf = {
+  summary: statsGroups.state | statsGroups.balloon,
+  load: statsGroups.state | statsGroups.cpuTotal | statsGroups.balloon | statsGroups.vcpu | statsGroups.interface,
+} as const;
+
+export type FigureSet = keyof typeof groupsOf;
 
 const names = [
   "state.state",
@@ -47,13 +49,16 @@ export const vmLayouts = (): StatsLayouts => new StatsLayouts(names);
 
 export class VmFiguresReader {
   readonly #reader: StatsReader;
+  readonly #groups: number;
 
-  constructor(layouts: StatsLayouts) {
+  constructor(layouts: StatsLayouts, set: FigureSet = "load") {
+    this.#groups = groupsOf[set];
     this.#reader = new StatsReader(layouts);
   }
 
   async ask(connection: Connection, signal: AbortSignal): Promise<readonly VmRecord[]> {
-    const args = { doms: [], stats: groups, flags: statsFlags.noWait };
+    // `noWait` returns partial statistics for a VM in a long job, so that it does not delay the reply for the whole host.
+    const args = { doms: [], stats: this.#groups, flags: statsFlags.noWait };
     const read = (answer: Parameters<StatsReader["read"]>[0]): readonly VmRecord[] => {
       const table = this.#reader.read(answer);
       return table.doms.map((dom, row) => ({ dom, figures: figuresIn(table, row) }));

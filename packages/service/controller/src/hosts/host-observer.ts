@@ -24,7 +24,9 @@ const limits = {
   /** Time to gather events before a survey. Changes by other tools must show within two seconds. */
   eventGatherMs: 100,
   /** Maximum time to gather events if surveys are slow. */
-  eventGatherMaxMs: 500,
+  eventGatherMaxMs: 750,
+  /** Each survey questions every QEMU of the host, whose migrations cause most events. */
+  restsPerSurvey: 4,
   /** Share of a survey's time limit in which the controller must have been able to work before it blames the host. */
   attentiveRatio: 0.8,
   /** First retry delay for a silent host. It doubles up to `silentRetryMaxMs`. */
@@ -126,8 +128,9 @@ export class HostObserver {
 
   async #waitForChange(ms: number): Promise<void> {
     if (!this.#hasChanges || this.#failures > 0) await this.#sleep(ms);
-    // Frequent events must not keep the host busy, so the wait is usually at least as long as the last survey.
-    const gatherMs = Math.min(limits.eventGatherMaxMs, Math.max(limits.eventGatherMs, this.#questionLastedMs));
+    // Frequent events must not keep the host busy, so the wait grows with the duration of the last survey.
+    const restMs = limits.restsPerSurvey * this.#questionLastedMs;
+    const gatherMs = Math.min(limits.eventGatherMaxMs, Math.max(limits.eventGatherMs, restMs));
     if (this.#hasChanges && this.#failures === 0) await this.#sleep(gatherMs);
   }
 

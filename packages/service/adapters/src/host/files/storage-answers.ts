@@ -48,6 +48,7 @@ const readScript = [
 
 /** A process that waits for a block device cannot be killed. So no second reader starts while one has waited for ten seconds or more. */
 const pathScript = [
+  'grep -qsxE "dd|qemu-io" /proc/[0-9]*/comm &&',
   'timeout 2 ps -eo etimes=,args= 2>/dev/null | grep -E "^ *[0-9]{2,} (dd|qemu-io) " | sed "s/^ *[0-9]* //" |',
   `grep -qxF -e "dd if=$1 ${ddWords}" -e "qemu-io -rUn -f raw -c read 0 512 $1" && { echo silent; exit; };`,
   `timeout -s KILL ${limits.answerS} sh -c "$2" "$1" >/dev/null 2>&1;`,
