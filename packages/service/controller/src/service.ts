@@ -121,6 +121,7 @@ export class Service implements ControlPlane {
   readonly failover: Failover;
   readonly updates: UpdateController;
   readonly fabric: FabricAccess;
+  readonly network: Pick<NetworkLoop, "readAgain">;
   readonly readiness: ReadinessLoop;
   readonly traffic: TrafficLoop;
   readonly storage: StorageController;
@@ -159,7 +160,7 @@ export class Service implements ControlPlane {
     const taskLog = new TaskLog({ store: store.tasks, clock, log });
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
-    const network = new NetworkLoop(world, store);
+    const network = (this.network = new NetworkLoop(world, store));
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
       clock: world.clock,

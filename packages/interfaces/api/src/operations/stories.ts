@@ -7,7 +7,7 @@ const storyList = z.object({
       name: z.string(),
       title: z.string(),
       state: z.enum(["ready", "playing", "done", "failed"]),
-      activity: z.string().optional().describe("What the story has been waiting for since its last line."),
+      activity: z.string().optional().describe("What the story waits for, and how fast the simulated time runs."),
       lines: z.array(z.string()).describe("What has happened so far."),
       page: z.object({ title: z.string(), path: z.string() }).describe("Web page that shows the subject."),
     }),

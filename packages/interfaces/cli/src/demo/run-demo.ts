@@ -1,12 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { systemClock, systemRandom } from "@trunkline/adapters";
+import { systemRandom } from "@trunkline/adapters";
 import { makeFolder } from "@trunkline/config";
 import { commandLine } from "@trunkline/model";
 import { note, printJson, printText } from "../output/print.ts";
 import { serve } from "../serve/serve.ts";
 import type { ServeOptions } from "../serve/serve.ts";
+import { DemoClock } from "./demo-clock.ts";
 import { Stage, impatient, inVirtualTime, newCluster } from "./stage.ts";
 import { storyNamed } from "./stories.ts";
 import { StoryPlayer } from "./story-player.ts";
@@ -28,11 +29,13 @@ export async function printStories(names: readonly string[], { json }: ServeOpti
 /** Without `--state`, the store is in a temporary folder, so that a demo never meets another controller. */
 export async function serveDemo(options: ServeOptions): Promise<void> {
   const state = options.state ?? mkdtempSync(join(tmpdir(), "trunkline-demo-"));
-  const cluster = newCluster(systemClock);
+  const clock = new DemoClock();
+  const cluster = newCluster(clock);
   // The seeded numbers would repeat the IDs of yesterday's migrations.
   const world = Object.assign(cluster.connect("controller").world, { random: systemRandom });
   try {
-    await serve({ port: "0", ...options, state, simulated: true }, async () => world, {
+    const served = serve({ port: "0", ...options, state, simulated: true }, async () => world, {
+      clock,
       adjust: (config) => ({ ...impatient(config), log: { level: "error", pretty: true } }),
       prepare: async (path, stop) => {
         note("Simulating the last 24 hours …");
@@ -42,7 +45,7 @@ export async function serveDemo(options: ServeOptions): Promise<void> {
         });
       },
       storiesOf: (service, settings, signal) =>
-        new StoryPlayer(new Stage({ service, settings, cluster, clock: systemClock, signal })),
+        new StoryPlayer(new Stage({ service, settings, cluster, clock, signal }), clock),
       printStart: (url, token, stateFolder) => {
         // A browser sends the part after # to no server and no log.
         const link = `${url}/#token=${token}`;
@@ -55,6 +58,7 @@ export async function serveDemo(options: ServeOptions): Promise<void> {
         }
       },
     });
+    await clock.follow(served);
   } finally {
     if (options.state === undefined) rmSync(state, { recursive: true, force: true });
   }

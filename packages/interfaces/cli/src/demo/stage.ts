@@ -4,7 +4,8 @@ import type { ServiceConfig } from "@trunkline/config";
 import { Service, defaultMoveOptions } from "@trunkline/controller";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { HostName, HostStandby, MoveReport, VmObservation } from "@trunkline/model";
-import type { Clock } from "@trunkline/ports";
+import type { Clock, World } from "@trunkline/ports";
+import { loadsBetween } from "@trunkline/ports";
 import { SimulatedCluster, VirtualClock, storyCluster } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 
@@ -35,9 +36,12 @@ export class Stage {
   readonly cluster: SimulatedCluster;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** What `until` last began to wait for. */
-  awaited = "";
+  isTidying = false;
   readonly #settings: LiveConfig;
+  /** What an administrator reaches without Trunkline. */
+  readonly #outside: World;
+  readonly #waits = new Set<{ readonly what: string }>();
+  #virshCount = 0;
 
   constructor(parts: StageParts) {
     this.service = parts.service;
@@ -45,6 +49,15 @@ export class Stage {
     this.clock = parts.clock;
     this.signal = parts.signal;
     this.#settings = parts.settings;
+    this.#outside = parts.cluster.connect("virsh").world;
+  }
+
+  get awaited(): string | undefined {
+    return [...this.#waits].at(-1)?.what;
+  }
+
+  get migrations(): number {
+    return this.#virshCount + this.service.moves.unfinished.all().length;
   }
 
   get hosts(): readonly HostName[] {
@@ -65,13 +78,72 @@ export class Stage {
 
   /** Polls until `read` returns a value. */
   async until<T>(what: string, read: () => Promise<T | false | null | undefined>): Promise<T> {
-    this.awaited = what;
-    for (let waitedMs = 0; waitedMs < limits.waitMs; waitedMs += limits.pollMs) {
-      const value = await read();
-      if (value !== false && value !== null && value !== undefined) return value;
-      await this.clock.sleep(limits.pollMs, this.signal);
+    const wait = { what };
+    this.#waits.add(wait);
+    try {
+      for (let waitedMs = 0; waitedMs < limits.waitMs; waitedMs += limits.pollMs) {
+        const value = await read();
+        if (value !== false && value !== null && value !== undefined) return value;
+        await this.clock.sleep(limits.pollMs, this.signal);
+      }
+    } finally {
+      this.#waits.delete(wait);
     }
     throw new TrunklineError("service.timeout", `the story waited in vain for ${what}`);
+  }
+
+  /** Like one `virsh migrate --live` for each VM and its target: no check, and no limit. */
+  async virsh(...moves: readonly (readonly [string, string])[]): Promise<void> {
+    const work = Promise.all(moves.map(async ([vm, target]) => await this.#migrateUnchecked(vm, target)));
+    // The controller's regular readings are too rare to show these seconds on the map.
+    await this.#repeatDuring("virsh", work, async () => await this.service.network.readAgain());
+    await this.service.cluster.refresh(this.signal);
+  }
+
+  /** Also runs `step` for one interval after the work. */
+  async #repeatDuring(what: string, work: Promise<unknown>, step: () => Promise<void>): Promise<void> {
+    const end = { steps: Infinity };
+    const repeated = this.until(what, async () => {
+      await step();
+      return (end.steps -= 1) === 0;
+    });
+    await Promise.all([work.finally(() => (end.steps = 2)), repeated]);
+  }
+
+  async #migrateUnchecked(name: string, to: string): Promise<void> {
+    const { id: vm, host: source } = this.runningVms.find((one) => one.name === name) ?? {};
+    const target = this.cluster.inventory.hosts.find((host) => host.name === to);
+    if (vm === undefined || source === undefined || target === undefined)
+      throw new TrunklineError("vm.unknown", `${name} does not run`);
+    const ends = { targetAddress: target.migration?.address, targetPeerUri: target.peerUri };
+    const options = { vm, vmName: name, isPersistent: true, ...ends };
+    const transfer = await this.#outside.openTransfer(source, target.name, options, this.signal);
+    this.#virshCount += 1;
+    try {
+      await transfer.performPeerToPeer(this.signal);
+    } finally {
+      this.#virshCount -= 1;
+      await transfer.close();
+    }
+  }
+
+  /** Reads the counters of the host's uplink during `work`. */
+  async uplinkUse(host: string, work: Promise<unknown>): Promise<{ totalMs: number; overloadedMs: number }> {
+    const { a, rateBps = Infinity } = spec.links?.find((link) => link.a.device === host) ?? {};
+    const device = this.#outside.virtualSwitches().find(({ name }) => name === host);
+    const count = async () => ({ counters: (await device?.counters(this.signal)) ?? [], atMs: this.clock.nowMs() });
+    const use = { totalMs: 0, overloadedMs: 0 };
+    let before = await count();
+    await this.#repeatDuring("the migrations", work, async () => {
+      if (this.clock.nowMs() - before.atMs < limits.pollMs) return;
+      const now = await count();
+      const { sentBps = 0 } = loadsBetween(before, now).find(({ port }) => port === a?.port) ?? {};
+      if (this.migrations > 0) use.totalMs += now.atMs - before.atMs;
+      // The simulated counters also include what the link cannot carry.
+      if (sentBps > rateBps) use.overloadedMs += now.atMs - before.atMs;
+      before = now;
+    });
+    return use;
   }
 
   async migrate(vm: string, target: string): Promise<MoveReport> {
@@ -128,6 +200,15 @@ export class Stage {
 
   /** Undoes what earlier stories have done, so that they can play in any order. */
   async tidyUp(): Promise<void> {
+    this.isTidying = true;
+    try {
+      await this.#tidyUp();
+    } finally {
+      this.isTidying = false;
+    }
+  }
+
+  async #tidyUp(): Promise<void> {
     const { hosts, moves, cluster } = this.service;
     this.setLoad(1);
     await this.until("all hosts", async () => {

@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { runCaptured } from "../access/fake-controller.fixture.ts";
 
 const points: Readonly<Record<string, RegExp>> = {
-  vlan: /does not carry VLAN 40.*has migrated to barbara/,
-  uplink: /db-01 has migrated.*\d Gbit\/s on average/,
-  trombone: /warns.*The balancer has migrated app-01 to (?:ada|grace)/,
+  vlan: /has lost its network.*does not carry VLAN 40.*has migrated to barbara/,
+  uplink: /overloaded for \d.*With Trunkline.*never overloaded/,
+  trombone: /a trombone.*The balancer has migrated app-01 to (?:ada|grace)/,
   night: /has emptied .*has woken/,
   failure: /with 5 VMs.*all run again.*rejoins/,
 };

@@ -1,21 +1,11 @@
 /** The stories of `trunkline demo`. A story causes a situation; every decision and figure is the controller's. */
-import {
-  TrunklineError,
-  countText,
-  durationText,
-  effectText,
-  hostName,
-  listText,
-  moveCostText,
-  networkFacts,
-} from "@trunkline/model";
+import { TrunklineError, countText, durationText, effectText, hostName, listText } from "@trunkline/model";
 import type { HostStandby, MoveReport } from "@trunkline/model";
 import type { StoryStatus } from "@trunkline/server";
-import { rate, size } from "../output/units.ts";
 import { actor } from "./stage.ts";
 import type { Stage } from "./stage.ts";
 
-/** Shows a caption, and resolves when the viewer has had time to read it. */
+/** Shows a caption as soon as the viewer has read the one before. */
 export type Say = (line: string) => Promise<void>;
 
 export interface Story extends Pick<StoryStatus, "name" | "title" | "page"> {
@@ -74,76 +64,66 @@ async function missingVlan(stage: Stage, say: Say): Promise<void> {
     if (before !== undefined)
       await service.fabric.changePorts([{ device, port, before, after: { kind: "trunk", trunks } }], actor, signal);
   };
-  await say("A migrated VM keeps its addresses, so every switch port up to its new host must carry its VLAN.");
+  await say("Somebody removes VLAN 40 from the switch port of barbara. Nothing fails yet.");
   await allow([10, 20, 30]);
-  await say("Somebody removes VLAN 40 from the switch port of barbara. No VM there uses it, so nothing fails yet.");
-  await say("build-01 is in VLAN 40. An administrator migrates it to barbara.");
+  await say("Without Trunkline: virsh migrates build-01, a VM in VLAN 40, to barbara.");
+  await stage.virsh(["build-01", "barbara"]);
+  await stage.until("the network test", async () => {
+    const { matrix } = await service.fabric.current(signal);
+    return matrix?.networks.some(({ cells }) => cells.some(({ cutOff = [] }) => cutOff.length > 0));
+  });
+  await say("virsh reports success, but build-01 has lost its network. All its connections break.");
+  await say("With Trunkline: the same migration, from the same start.");
+  await stage.virsh(["build-01", "grace"]);
   await say(outcomeText(await stage.migrate("build-01", "barbara")));
-  await say("Without Trunkline, libvirt would report success, and build-01 would have no network.");
-  await allow([10, 20, 30, 40]);
   await say("The administrator adds VLAN 40 to the port, and tries again.");
+  await allow([10, 20, 30, 40]);
   await say(outcomeText(await stage.migrate("build-01", "barbara")));
 }
 
 async function fullUplink(stage: Stage, say: Say): Promise<void> {
-  const { service, clock } = stage;
-  const host = hostName("ada");
-  await say("A migration sends the VM's memory over the same uplink that the other VMs of its host use.");
-  const startedMs = clock.nowMs();
-  await service.hosts.enterMaintenance(host, actor);
-  await say("ada needs maintenance, so all its VMs must leave.");
-  await say("Without Trunkline, each migration takes all it can get, and the VMs' own packets wait or are dropped.");
-  await say("Trunkline limits the migrations to what the other traffic leaves free.");
-  const reports = new Map<string, MoveReport>();
-  let endedMs = startedMs;
-  const { vms } = await stage.until("the evacuation", async () => {
-    const evacuation = await service.hosts.evacuation(host);
-    for (const { name, move } of evacuation?.vms ?? []) {
-      if (move === null || reports.has(name)) continue;
-      const { report, changedAt } = await service.moves.find(move);
-      if (report === null) continue;
-      reports.set(name, report);
-      endedMs = Math.max(endedMs, clock.nowMs() - (Date.parse(clock.timestamp()) - Date.parse(changedAt)));
-      const [, { figure, detail }] = networkFacts(report);
-      await say(`${outcomeText(report)} Uplink: ${figure}, ${detail}.`);
-    }
-    return evacuation?.state !== "running" && evacuation;
+  const { hosts } = stage.service;
+  const [host, others] = [hostName("ada"), ["grace", "edsger", "barbara"]];
+  const vms = stage.runningVms.filter((vm) => vm.host === host);
+  const useText = ({ totalMs, overloadedMs }: Awaited<ReturnType<Stage["uplinkUse"]>>): string =>
+    overloadedMs === 0
+      ? `This took ${durationText(totalMs)}. The uplink was busy, but never overloaded.`
+      : `This took ${durationText(totalMs)}. The uplink was overloaded for ${durationText(overloadedMs)}.`;
+  await say(`Without Trunkline: virsh migrates the ${vms.length} VMs of ada, each as fast as it can.`);
+  const moves = vms.map(({ name }, at) => [name, others[at % others.length] ?? ""] as const);
+  const without = await stage.uplinkUse(host, stage.virsh(...moves));
+  await say(`${useText(without)} The VMs' own packets had to wait, or were dropped.`);
+  await say("The VMs return to ada.");
+  await stage.tidyUp();
+  await say("With Trunkline: the same evacuation. It fills only the room that the other traffic leaves free.");
+  await hosts.enterMaintenance(host, actor);
+  const evacuation = stage.until("the evacuation", async () => {
+    const now = await hosts.evacuation(host);
+    return now?.state !== "running" && now;
   });
-  for (const { name, why } of vms) if (!reports.has(name)) await say(`${name} stays: ${why}.`);
-  const bytes = [...reports.values()].reduce((sum, { measured }) => sum + (measured?.bytesSent ?? 0), 0);
-  const elapsedMs = Math.max(1, endedMs - startedMs);
-  await service.hosts.exitMaintenance(host, actor);
-  await say(
-    `The evacuation sent ${size(bytes)} in ${durationText(elapsedMs)}: ${rate((8_000 * bytes) / elapsedMs)} on average, on top of the VMs' own traffic.`,
-  );
+  const use = await stage.uplinkUse(host, evacuation);
+  for (const { name, why } of (await evacuation).vms)
+    if (stage.cluster.runningOn(name).includes(host)) await say(`${name} stays: ${why}.`);
+  await hosts.exitMaintenance(host, actor);
+  await say(useText(use));
 }
 
 async function trombone(stage: Stage, say: Say): Promise<void> {
   const { service, signal } = stage;
   const [pair, far] = [["app-01", "db-01"], "edsger"];
-  await say(
-    `app-01 and db-01 talk through a gateway in the north. An administrator migrates both to ${far} in the south.`,
-  );
-  for (const vm of pair) {
-    const report = await stage.migrate(vm, far);
-    const [, , { severity, figure, detail }] = networkFacts(report);
-    await say(
-      `${outcomeText(report)}${severity === "warn" ? ` Trunkline warns: ${figure}, and the gateway ${detail}.` : ""}`,
-    );
-  }
-  await say("Both share a host again, but their traffic travels to the north and back: a trombone.");
-  await say("Without Trunkline, it would stay so: both VMs run, and no host is overloaded.");
+  await say(`Without Trunkline: virsh migrates app-01 and db-01 to ${far}. Their gateway stays in the north.`);
+  await stage.virsh(...pair.map((vm) => [vm, far] as const));
+  await say("They share a host, but their traffic travels to the north and back: a trombone. It would stay so.");
   const move = await stage.until("a recommendation", async () =>
     (await service.balance.plan({ threshold: 3, maxMoves: 10 }, signal)).moves.find(({ name }) => pair.includes(name)),
   );
   const benefit = move.effect === undefined ? move.reason : `that ${effectText(move.effect)}`;
-  await say(`The balancer recommends ${move.target} for ${move.name}: ${benefit}, ${moveCostText(move)}.`);
+  await say(`With Trunkline: the balancer chooses ${move.target} for ${move.name}, and ${benefit}.`);
   await stage.withAutomatic("balance", async () => {
-    await say("The administrator turns automatic balancing on.");
     await stage.until("the balancer", async () => pair.every((vm) => (stage.hostOf(vm) ?? far) !== far));
   });
   await say(
-    `The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}. Both have left ${far}, so their trombone has ended.`,
+    `The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}. The trombone has ended.`,
   );
 }
 
@@ -156,7 +136,6 @@ async function night(stage: Stage, say: Say): Promise<void> {
   await stage.withAutomatic("power", async () => {
     const host = await stage.until("a host in standby", async () => (await inPhase("asleep"))[0]);
     await say(`Trunkline has emptied ${host} and turned it off. The other hosts keep room for a failure.`);
-    await say(`Without Trunkline, ${host} would run almost idle all night.`);
     await say("In the morning, the hours for standby end.");
     const otherDay = new Date(Date.parse(stage.clock.timestamp()) + 3 * 86_400_000)
       .toUTCString()
@@ -183,10 +162,10 @@ async function failure(stage: Stage, say: Say): Promise<void> {
     const startedMs = clock.nowMs();
     cluster.turnOff(host);
     try {
-      await say(
-        "A VM must never run twice, so Trunkline waits until the host's management controller proves that it is off.",
+      await stage.until(`an answer of ${host}`, async () =>
+        service.cluster.snapshot().hosts.some(({ name, reach }) => name === host && reach.kind !== "up"),
       );
-      await say(`Without Trunkline, the VMs of ${host} would stay off until somebody starts them elsewhere.`);
+      await say("A VM must never run twice, so Trunkline first lets the host's BMC prove that it is off.");
       const newHostOf = (vm: string): string | undefined => cluster.runningOn(vm)[0];
       await stage.until("the restarts", async () => vms.every((vm) => newHostOf(vm) !== undefined));
       const places = vms.map((vm) => `${vm} on ${newHostOf(vm)}`).join(", ");

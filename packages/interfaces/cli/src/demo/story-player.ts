@@ -1,5 +1,7 @@
+import { systemClock } from "@trunkline/adapters";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Stories, StoryStatus } from "@trunkline/server";
+import type { DemoClock } from "./demo-clock.ts";
 import type { Stage } from "./stage.ts";
 import { stories, storyNamed } from "./stories.ts";
 import type { Story } from "./stories.ts";
@@ -9,21 +11,30 @@ interface Performance {
   lines: string[];
 }
 
-const readingMs = 4_000;
+const limits = {
+  /** Time to read a caption. */
+  characterMs: 40,
+  shortestMs: 2_500,
+  longestMs: 5_000,
+} as const;
+
+/** How many times as fast the simulated time runs while a story waits. */
+const speeds = { migrating: 3, idle: 8, tidying: 20 } as const;
 
 /** Plays one story at a time for the web pages, and keeps what the latest one has said. */
 export class StoryPlayer implements Stories {
   readonly #stage: Stage;
   readonly #latest = new Map<string, Performance>();
-  #saidAtMs = 0;
+  #readAtMs = 0;
 
-  constructor(stage: Stage) {
+  constructor(stage: Stage, clock: DemoClock) {
     this.#stage = stage;
+    clock.speed = () => this.#speed();
   }
 
   list(): readonly StoryStatus[] {
-    const { clock, awaited } = this.#stage;
-    const waitedS = Math.floor((clock.nowMs() - this.#saidAtMs - readingMs) / 1_000);
+    const speed = this.#speed();
+    const activity = `Simulated time runs ${speed} times as fast, waiting for ${this.#stage.awaited}.`;
     return stories.map(({ name, title, page }) => ({
       name,
       title,
@@ -31,8 +42,7 @@ export class StoryPlayer implements Stories {
       state: "ready",
       lines: [],
       ...this.#latest.get(name),
-      ...(this.#latest.get(name)?.state === "playing" &&
-        waitedS > 0 && { activity: `Waiting for ${awaited}: ${waitedS} s` }),
+      ...(this.#latest.has(name) && speed > 1 && { activity }),
     }));
   }
 
@@ -43,19 +53,27 @@ export class StoryPlayer implements Stories {
     void this.#play(story);
   }
 
+  #speed(): number {
+    const { awaited, isTidying, migrations } = this.#stage;
+    if (awaited === undefined) return 1;
+    if (isTidying) return speeds.tidying;
+    return migrations > 0 ? speeds.migrating : speeds.idle;
+  }
+
   async #play(story: Story): Promise<void> {
     const performance: Performance = { state: "playing", lines: ["The VMs return to their first hosts."] };
-    const { clock, signal } = this.#stage;
-    this.#saidAtMs = clock.nowMs();
     this.#latest.clear();
     this.#latest.set(story.name, performance);
     try {
       await this.#stage.tidyUp();
-      performance.lines = [];
+      const lines: string[] = [];
+      this.#readAtMs = 0;
       await story.play(this.#stage, async (line) => {
-        performance.lines.push(line);
-        this.#saidAtMs = clock.nowMs();
-        await clock.sleep(readingMs, signal);
+        await systemClock.sleep(Math.max(0, this.#readAtMs - systemClock.nowMs()), this.#stage.signal);
+        lines.push(line);
+        performance.lines = lines;
+        const readingMs = Math.min(limits.longestMs, Math.max(limits.shortestMs, limits.characterMs * line.length));
+        this.#readAtMs = systemClock.nowMs() + readingMs;
       });
       performance.state = "done";
     } catch (error) {

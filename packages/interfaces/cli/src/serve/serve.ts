@@ -18,7 +18,7 @@ import { ServedCertificate, createAdminToken, listen, mintCredential } from "@tr
 import type { MintedCredential, Stories } from "@trunkline/server";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { Clock, World } from "@trunkline/ports";
 import { reachOf, unfitToLead } from "@trunkline/election";
 import { assemble } from "./assemble.ts";
 import { announced } from "../access/running-service.ts";
@@ -47,6 +47,7 @@ export type OpenWorld = (options: ServeOptions, config: ServiceConfig, folder: s
 
 /** What `trunkline demo` adds to a controller with a simulated cluster. */
 export interface Demo {
+  readonly clock: Clock;
   adjust(config: ServiceConfig): ServiceConfig;
   /** Fills the new store before the controller opens it. */
   prepare(path: string, stop: AbortSignal): Promise<void>;
@@ -79,6 +80,7 @@ export async function serve(options: ServeOptions, openWorld: OpenWorld = worldO
       path,
       // A simulated cluster exists only in this process, so no other controller could lead.
       database: options.simulated === true ? undefined : written.store,
+      clock: demo?.clock ?? systemClock,
       logger,
       local,
       tls: tlsOf(written),

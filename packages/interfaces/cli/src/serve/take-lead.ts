@@ -13,7 +13,7 @@ import type { Collector } from "@trunkline/controller";
 import type { MintedCredential } from "@trunkline/server";
 import type { PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { Clock, World } from "@trunkline/ports";
 import type { AssembleOptions } from "./assemble.ts";
 import { databaseOf, rememberDatabase } from "../access/state-store.ts";
 import type { StateStore } from "../access/state-store.ts";
@@ -28,6 +28,8 @@ export interface LeadOptions {
   readonly folder: string;
   readonly path: string;
   readonly database: ServiceConfig["store"];
+  /** Gives the stored records their times. */
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly local: MintedCredential;
   readonly tls: AssembleOptions["tls"];
@@ -46,8 +48,8 @@ export interface Lead {
 
 /** @returns undefined if the process was stopped before this controller could lead. */
 export async function takeLead(options: LeadOptions): Promise<Lead | undefined> {
-  const { config, folder, path, database, logger } = options;
-  const [keptEvents, clock] = [config.retention.events, systemClock];
+  const { config, folder, path, database, clock, logger } = options;
+  const keptEvents = config.retention.events;
   prepareFolder(dirname(path));
   refuseOtherStore(path, database);
   rememberDatabase(dirname(path), database);

@@ -8,6 +8,7 @@ import type { Client, ProgressMessage } from "@trunkline/api";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ClusterEvent, LoggedEvent, MoveId } from "@trunkline/model";
 import { limits } from "../limits.ts";
+import { noteReported } from "../show/now.ts";
 
 export type Connection =
   | { readonly kind: "connecting" }
@@ -50,6 +51,7 @@ export class LiveStore {
           if (wasLost) this.#change({ connection: { kind: "live" } });
           switch (message.kind) {
             case "event":
+              noteReported(message.event.at);
               this.#add(message.event);
               hooks.onChange(message.event.event);
               break;

@@ -2,13 +2,14 @@
 import { useSyncExternalStore } from "react";
 
 const listeners = new Set<() => void>();
+let aheadMs = 0;
 let nowMs = Date.now();
 let timer: ReturnType<typeof setInterval> | undefined;
 
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
   timer ??= setInterval(() => {
-    nowMs = Date.now();
+    nowMs = Date.now() + aheadMs;
     for (const each of listeners) each();
   }, 1_000);
   return () => {
@@ -17,6 +18,11 @@ function subscribe(listener: () => void): () => void {
     clearInterval(timer);
     timer = undefined;
   };
+}
+
+/** The controller's clock may be ahead of the browser's. Nothing that it reports lies in the future. */
+export function noteReported(timestamp: string): void {
+  aheadMs = Math.max(aheadMs, Date.parse(timestamp) - Date.now());
 }
 
 /** Milliseconds since 1970, updated every second. */

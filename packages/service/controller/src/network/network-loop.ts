@@ -64,11 +64,16 @@ export class NetworkLoop {
     await this.#observe(limits.networkFirstMs);
   }
 
+  /** Never rejects. */
+  async readAgain(): Promise<void> {
+    this.#switches = undefined;
+    await this.#observe(limits.networkPollMs);
+    this.observed.emit(this.#switches);
+  }
+
   start(snapshot: () => Snapshot): void {
     const cycle = async (): Promise<void> => {
-      this.#switches = undefined;
-      await this.#observe(limits.networkPollMs);
-      this.observed.emit(this.#switches);
+      await this.readAgain();
       await this.readings.prune();
       await this.readings.save();
     };

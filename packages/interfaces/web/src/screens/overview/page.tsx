@@ -65,13 +65,13 @@ export function Page() {
                     }
                   </AnswerView>
                 </div>
-                <StoriesPanel />
                 <FailoverPanel />
                 {data?.matrix !== undefined && (
                   <MatrixPanel matrix={data.matrix} order={data.layout.racks.flatMap((rack) => rack.hosts)} />
                 )}
               </Stack>
               <Stack>
+                <StoriesPanel />
                 <ProblemsPanel list={alarms} />
                 {isReal && isAdmin && <SetupSteps canHide />}
                 {verdicts.length > 0 && (

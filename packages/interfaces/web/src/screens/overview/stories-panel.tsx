@@ -17,12 +17,14 @@ function Stories() {
   const play = useAct("stories.play");
   const latest = items.find(({ state }) => state !== "ready");
   const caption = latest?.lines.at(-1);
+  // No event tells of the load that the stories cause without the controller.
+  useAnswer("fabric.show", {}, { everyMs: storyRefreshMs, enabled: latest?.state === "playing" });
   return (
     <section className="tl-stories" aria-label="Stories">
       <p role="status">
         {caption ?? "The real controller runs four simulated hosts in two sites. Choose a story, and watch the map."}
-        {latest?.activity !== undefined && <em aria-hidden="true"> {latest.activity}</em>}
         {latest?.state === "done" && " The end."}
+        {latest?.activity !== undefined && <small aria-hidden="true">{latest.activity}</small>}
       </p>
       {items.map(({ name, title, state }) => (
         <ActButton
