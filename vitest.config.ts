@@ -1,4 +1,8 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+
+// Public recordings that the repository may not contain. See CONTRIBUTING.md.
+process.env["TRUNKLINE_SHARED"] ??= join(import.meta.dirname, "../shared");
 
 /**
  * Three projects: `unit` needs only Node. `web` needs Chromium and builds the web interface first. `lab` needs root and

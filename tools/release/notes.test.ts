@@ -14,24 +14,25 @@ const commit = (subject: string) => git("commit", "--quiet", "--allow-empty", "-
 const notes = (version: string) =>
   spawnSync(join(folder, "tools/release/print-notes"), [version], { encoding: "utf8" });
 
+const writeNotes = (newer: string) =>
+  writeFileSync(join(folder, "tools/release/notes.md"), `# Notes\n\n${newer}## 0.1.0, 2030-01-01\n\nNothing.\n`);
+
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "trunkline-notes-"));
   mkdirSync(join(folder, "tools/release"), { recursive: true });
   copyFileSync(join(import.meta.dirname, "print-notes"), join(folder, "tools/release/print-notes"));
-  writeFileSync(
-    join(folder, "tools/release/notes.md"),
-    "# Notes\n\n## 0.2.0, 2030-02-01\n\nOpen TCP port 1.\n\n## 0.1.0, 2030-01-01\n\nNothing.\n",
-  );
+  writeNotes("");
   git("init", "--quiet");
+  git("add", ".");
   commit("Begin");
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-it("prints the section of the version and the changes since the previous release", () => {
-  git("tag", "v0.1.0");
+it("prints the section of the version and the changes since the previous release, without tags", () => {
   commit("Move two VMs at once");
+  writeNotes("## 0.2.0, 2030-02-01\n\nOpen TCP port 1.\n\n");
+  git("add", ".");
   commit("Mend the clock");
-  git("tag", "v0.2.0");
   expect(notes("0.2.0").stdout).toBe(`# Trunkline 0.2.0, commit ${git("rev-parse", "HEAD")}
 
 Open TCP port 1.

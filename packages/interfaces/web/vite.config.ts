@@ -56,6 +56,8 @@ export default defineConfig({
     rolldownOptions: {
       // Each file costs a request. Without these groups, every set of pages that share a module gets a file.
       output: {
+        // Merged files can import each other, and a module would then run before those that it needs.
+        strictExecutionOrder: true,
         codeSplitting: {
           groups: [
             { name: "frame", tags: ["$initial"] },

@@ -1,23 +1,15 @@
 /**
  * Real captures that are not part of this repository because of their licences and size: the folder `tcpdump` from
- * tcpdump's tests, with the expected output of tcpdump, and the folder `synthetic`. Default location:
- * ../shared/data/pcaps, or the folder in TRUNKLINE_CAPTURES. Tests that need captures are skipped if the folder is
- * missing.
+ * tcpdump's tests, with the expected output of tcpdump, and the folder `synthetic`.
  */
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const repository = fileURLToPath(new URL("../../../../", import.meta.url));
-const defaultFolder = join(repository, "../shared/data/pcaps");
-const configuredFolder = process.env["TRUNKLINE_CAPTURES"];
-const folder = configuredFolder ?? defaultFolder;
+const folder = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/pcaps");
 
 const isAvailable = existsSync(folder);
 
-export const capturesReason = isAvailable
-  ? `from ${configuredFolder === undefined ? "beside the repository" : "TRUNKLINE_CAPTURES"}`
-  : `skipped: no folder ../shared/data/pcaps beside the repository, and TRUNKLINE_CAPTURES does not name an existing one`;
+export const capturesReason = isAvailable ? "from TRUNKLINE_SHARED" : "skipped: TRUNKLINE_SHARED has no data/pcaps";
 
 /** Prints the reason if the tests have to be skipped. Call this when a test file is loaded. */
 export function lacksCaptures(): boolean {

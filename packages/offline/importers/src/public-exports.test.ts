@@ -1,4 +1,4 @@
-/** Compares public RVTools workbooks with the values of an independent reading. They are in ../shared/data/exports. */
+/** Compares public RVTools workbooks with the values of an independent reading. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ interface Expected {
   readonly runningMemoryMiBByHost?: Readonly<Record<string, number>>;
 }
 
-const shared = join(import.meta.dirname, "../../../../../shared/data/exports");
+const shared = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/exports");
 const folder = mkdtempSync(join(tmpdir(), "trunkline-public-exports-"));
 afterAll(() => {
   rmSync(folder, { recursive: true });
@@ -28,7 +28,7 @@ const sum = <Item>(items: readonly Item[], valueOf: (item: Item) => number): num
 it.for(["rvtools-cloud-lab.xlsx", "rvtools-workshop.xlsx", "rvtools-libreoffice.xlsx"])(
   "reads %s",
   (file, { skip }) => {
-    skip(!existsSync(shared), "../shared/data/exports is missing");
+    skip(!existsSync(shared), "TRUNKLINE_SHARED has no data/exports");
     execFileSync("tar", ["xJf", join(shared, "exports.tar.xz"), "-C", folder, `exports/${file}`]);
     const all = JSON.parse(readFileSync(join(shared, "expected.json"), "utf8")) as Record<string, Expected>;
     const { templates, clusters = {}, antiAffinity = {}, vlanOfUsedNetworks, runningMemoryMiBByHost } = all[file] ?? {};

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { assert } from "@trunkline/model";
 import { ethernetLinkType, readCapture, sampleFrames } from "@trunkline/packets";
 import type { Draw } from "@trunkline/packets";
 
-const defaultFolder = fileURLToPath(new URL("../../../../../shared/data/pcaps", import.meta.url));
+const defaultFolder = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/pcaps");
 
 export interface Corpus {
   readonly samples: readonly Uint8Array[];
@@ -20,7 +19,7 @@ export function originalOf({ samples, captured }: Corpus, draw: Draw): Uint8Arra
   return original;
 }
 
-/** @param folder searched recursively. Default: the folder next to the repository, which may be missing. */
+/** @param folder searched recursively. Default: data/pcaps in TRUNKLINE_SHARED, which may be missing. */
 export function corpusOf(folder: string | undefined): Corpus {
   const captured = folder === undefined && !existsSync(defaultFolder) ? [] : capturedIn(folder ?? defaultFolder);
   return { samples: Object.values(sampleFrames), captured };

@@ -1,5 +1,5 @@
 /** Draws the highlights: bands on links, curves between hosts, and labels that keep a readable size. */
-import { ViewportPortal, useStore } from "@xyflow/react";
+import { ViewportPortal, useViewportStore } from "@xyflow/react";
 import { createContext, useContext } from "react";
 import type { CSSProperties } from "react";
 import { grouped } from "@trunkline/model";
@@ -100,7 +100,7 @@ export function HighlightLayer({ lines, places }: LayerProps) {
   const { highlights } = useContext(EmphasisContext);
   const { links: figures, hosts, drawing } = useTopology();
   const most = drawing.isDense ? 1 : limits.labelsPerPlace;
-  const scale = useStore(({ transform: [, , zoom] }) =>
+  const scale = useViewportStore(({ transform: [, , zoom] }) =>
     highlights.length === 0 ? 1 : Math.max(1, readableZoom / zoom),
   );
   const pathsOf = ({ links, ends }: Highlight): readonly string[] => {

@@ -4,7 +4,15 @@
  */
 import "@xyflow/react/dist/base.css";
 import "./topology.css";
-import { Controls, ReactFlow, ReactFlowProvider, useReactFlow, useStore, Handle, Position } from "@xyflow/react";
+import {
+  Controls,
+  ReactFlow,
+  ReactFlowProvider,
+  useReactFlow,
+  useViewportStore,
+  Handle,
+  Position,
+} from "@xyflow/react";
 import type { Node, NodeProps } from "@xyflow/react";
 import { useCallback, useContext, useEffect, useMemo, useRef, memo } from "react";
 import type { KeyboardEvent } from "react";
@@ -108,7 +116,7 @@ function Canvas({ isPicture = false }: MapProps) {
   const { get, set } = useMapView();
   const flow = useReactFlow();
   const isNarrow = useIsNarrow();
-  const isNear = useStore(({ transform: [, , zoom] }) => zoom >= nearZoom);
+  const isNear = useViewportStore(({ transform: [, , zoom] }) => zoom >= nearZoom);
   const isFar = !isNear && layout.racks.reduce((sum, { hosts }) => sum + hosts.length, 0) > limits.hostsZoomedOut;
   const open = useCallback(
     (box: Box) => void flow.fitBounds({ ...box, height: Math.min(box.height, box.width) }),
@@ -139,8 +147,8 @@ function Canvas({ isPicture = false }: MapProps) {
   const below = drawing.isDense ? margin.belowDense : layout.sites.length > 0 ? margin.belowSite : margin.below;
   const { x, y } = centre({ ...box, height: box.height + below });
   const [width, height] = [box.width + 2 * margin.around, box.height + 2 * margin.around + below];
-  const frameWidth = useStore((state) => (state.panZoom === null ? 0 : state.width));
-  const frameHeight = useStore((state) => state.height);
+  const frameWidth = useViewportStore((state) => (flow.viewportInitialized ? state.width : 0));
+  const frameHeight = useViewportStore((state) => state.height);
   useEffect(() => {
     isMoved.current = false;
   }, [x, y, width, height]);

@@ -1,12 +1,8 @@
-/**
- * Imports public configurations from ../shared/data/switch-configurations beside the repository, or from the folder of
- * TRUNKLINE_CONFIGS, and saves them again as terminals do. Without the folder, the tests are skipped.
- */
+/** Imports public configurations, and saves them again as terminals do. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { checkFabric, indexFabric, parseVlans, vlansIn } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { remembered } from "@trunkline/model";
@@ -14,14 +10,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { imported } from "./configs.fixture.ts";
 import { importConfigs } from "./import-configs.ts";
 
-const folder =
-  process.env["TRUNKLINE_CONFIGS"] ??
-  fileURLToPath(new URL("../../../../../../shared/data/switch-configurations", import.meta.url));
+const folder = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/switch-configurations");
 const hasFiles = existsSync(join(folder, "configs.tar.xz"));
 if (!hasFiles)
-  process.stderr.write(
-    "public configurations: skipped, TRUNKLINE_CONFIGS names no folder and none lies beside the repository\n",
-  );
+  process.stderr.write("public configurations: skipped, TRUNKLINE_SHARED has no data/switch-configurations\n");
 
 interface Expected {
   readonly definedVlans: Readonly<Record<string, string>>;

@@ -1,19 +1,13 @@
-/** Public designs from ../shared/data/switch-configurations beside the repository, or from TRUNKLINE_CONFIGS. */
+/** Public network designs, each a set of switch configurations. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SavedFile } from "@trunkline/importers";
 
-const archive = join(
-  process.env["TRUNKLINE_CONFIGS"] ?? join(import.meta.dirname, "../../../../../../shared/data/switch-configurations"),
-  "configs.tar.xz",
-);
+const archive = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/switch-configurations/configs.tar.xz");
 export const hasDesigns = existsSync(archive);
-if (!hasDesigns)
-  process.stderr.write(
-    "public designs: skipped, TRUNKLINE_CONFIGS names no folder and none lies beside the repository\n",
-  );
+if (!hasDesigns) process.stderr.write("public designs: skipped, TRUNKLINE_SHARED has no data/switch-configurations\n");
 
 export function readDesigns(): ReadonlyMap<string, readonly SavedFile[]> {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-designs-"));

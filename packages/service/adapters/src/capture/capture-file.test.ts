@@ -1,12 +1,7 @@
-/**
- * Reads generated files and real captures. The real captures are in ../shared/data/pcaps beside the repository, or in
- * the folder of TRUNKLINE_CAPTURES. Their licences do not allow them in the repository. Tests without captures are
- * skipped.
- */
+/** Reads generated files and real captures. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { diffFabric, emptyFabric, fabricOf } from "@trunkline/fabric";
 import type { Observation } from "@trunkline/fabric";
 import { encodeLldpFrame, encodePcap, encodeRarpAnnouncement } from "@trunkline/packets";
@@ -68,15 +63,11 @@ describe("reading a capture file", () => {
   });
 });
 
-const defaultFolder = fileURLToPath(new URL("../../../../../../shared/data/pcaps", import.meta.url));
-const folder = process.env["TRUNKLINE_CAPTURES"] ?? defaultFolder;
+const folder = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/pcaps");
 const hasCaptures = existsSync(folder);
-if (!hasCaptures)
-  process.stderr.write(
-    "real captures: skipped, TRUNKLINE_CAPTURES names no folder and none lies beside the repository\n",
-  );
+if (!hasCaptures) process.stderr.write("real captures: skipped, TRUNKLINE_SHARED has no data/pcaps\n");
 
-describe.skipIf(!hasCaptures)(`real captures${hasCaptures ? "" : ", skipped: set TRUNKLINE_CAPTURES"}`, () => {
+describe.skipIf(!hasCaptures)(`real captures${hasCaptures ? "" : ", skipped: set TRUNKLINE_SHARED"}`, () => {
   const read = async (name: string): Promise<readonly Observation[]> =>
     (await readCaptureFile(join(folder, name), place)).observations;
   const counts = (observations: readonly Observation[]): Readonly<Record<string, number>> => {

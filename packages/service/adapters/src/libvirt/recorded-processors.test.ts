@@ -1,8 +1,7 @@
 /**
  * Compares the processors that libvirt has recorded for its own tests (tests/cputestdata of 11.3). Their licence keeps
- * them out of this repository. `TRUNKLINE_PROCESSORS` names a folder with their `<cpu>` elements as host-NAME.xml, and
- * `TRUNKLINE_CPU_MAP` the folder cpu_map of libvirt 11.3 or later, which lists the features of each model.
- * The first folder also has qemu_RELEASE.x86_64.xml of tests/domaincapsdata, or at least their host models.
+ * them out of this repository. Their folder has the `<cpu>` elements as host-NAME.xml, the folder cpu_map, which lists
+ * the features of each model, and qemu_RELEASE.x86_64.xml of tests/domaincapsdata, or at least their host models.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,10 +9,12 @@ import { attribute, find, findAll, parseDomainCapabilities, parseXml, textOf } f
 import { compareProcessors, withKeptFeatures } from "@trunkline/migration";
 import type { HostProcessor } from "@trunkline/migration";
 import { describe, expect, test } from "vitest";
+import { existsSync } from "node:fs";
 
-const folder = process.env["TRUNKLINE_PROCESSORS"] ?? "";
-const models = process.env["TRUNKLINE_CPU_MAP"] ?? "/usr/share/libvirt/cpu_map";
-if (folder === "") process.stdout.write("Recorded processors are skipped, because TRUNKLINE_PROCESSORS is not set.\n");
+const folder = join(process.env["TRUNKLINE_SHARED"] ?? "", "data/libvirt");
+const models = join(folder, "cpu_map");
+const isMissing = !existsSync(models);
+if (isMissing) process.stdout.write("recorded processors: skipped, TRUNKLINE_SHARED has no data/libvirt\n");
 
 const read = (...path: readonly string[]) => parseXml(readFileSync(join(...path), "utf8"));
 
@@ -32,7 +33,7 @@ function recorded(name: string): HostProcessor {
   return { vendor: textOf(find(cpu, "vendor")), model: name, features: featuresOf(cpu) };
 }
 
-describe.skipIf(folder === "")("recorded processors", () => {
+describe.skipIf(isMissing)("recorded processors", () => {
   const pairs = [
     ["Xeon-E5-2630-v4", "Xeon-E5-2650-v4", /^compatible/],
     ["Xeon-Platinum-8268", "EPYC-7502-32-Core", /^incompatible.*another vendor/],
@@ -57,7 +58,7 @@ function hostModelOf(release: string): HostProcessor {
 }
 
 // libvirt recorded these releases on one EPYC-Rome, and QEMU 10.2 on another processor.
-test.skipIf(folder === "").each([
+test.skipIf(isMissing).each([
   ["9.2", "10.0", 0],
   ["10.0", "10.1", 7],
   ["9.2", "10.1", 7],
