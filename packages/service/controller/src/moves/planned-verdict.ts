@@ -8,6 +8,7 @@ import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResul
 import { copiedBytes, copyNeedsOf } from "@trunkline/migration";
 import { claimsOfCopies } from "../disks/plan-claims.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
+import { checkSwitchOverOnce } from "./copy/switch-over.ts";
 import { judgeMove } from "./judge-move.ts";
 import { judgeVm } from "./judge-vm.ts";
 import type { PlannedCopy } from "./judge-vm.ts";
@@ -219,10 +220,16 @@ async function judgePlanned(
   const observed = snapshot.vms.find((vm) => vm.id === wanted.vm && vm.host === request.source);
   if (observed === undefined)
     throw new TrunklineError("vm.unknown", `${request.vmName} is no longer on ${request.source}`);
-  const judged = await (request.manager === undefined
-    ? judgeMove({ ...context, world, store }, request, observed, signal)
-    : judgeManagedMove(world, store.journal, request, context, signal));
-  const { checks, predicted, blockedForMs } = judged;
+  const [judged, lacks] = await Promise.all([
+    request.manager === undefined
+      ? judgeMove({ ...context, world, store }, request, observed, signal)
+      : judgeManagedMove(world, store.journal, request, context, signal),
+    origin === "evacuation" && request.manager === undefined && observed.power === "running"
+      ? checkSwitchOverOnce(world, request, context.planView, signal)
+      : [],
+  ]);
+  const { predicted, blockedForMs } = judged;
+  const checks = [...judged.checks, ...lacks];
   // The automation keeps many verdicts, and shows none of them.
   const network = origin === "operator" || origin === "evacuation" ? judged.network : undefined;
   const disks = request.copyStorage === undefined ? undefined : judged.request.plan?.disks;

@@ -79,16 +79,20 @@ export class GuestTrafficTests {
     });
     const asked = await Promise.all(
       nics.map(async (ends) => {
+        const listens = showsTags(ends);
+        const sent = listens ? this.#listen(question, ends, signal) : Promise.resolve(known([]));
+        // Prevents an unhandled rejection while the filters are read.
+        sent.catch(() => undefined);
         const filters = await this.#filtersOf(question, ends, signal);
         const registered = filters.flatMap(({ mac, vlans }) => vlans.map((tag) => ({ mac, tag })));
-        return { ends, registered, listens: showsTags(ends) };
+        return { ends, registered, listens, sent };
       }),
     );
     const test = async (): Promise<readonly GuestTraffic[]> => {
       const heard = await Promise.all(
         asked.map(async (nic) => ({
           ...nic,
-          sent: nic.listens ? await this.#listen(question, nic.ends, signal) : known([]),
+          sent: await nic.sent,
         })),
       );
       const results: GuestTraffic[] = [];

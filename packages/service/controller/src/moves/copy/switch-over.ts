@@ -3,6 +3,7 @@ import { noHandoverRemark } from "@trunkline/model";
 import type { CheckResult, MoveRequest, VmDescription } from "@trunkline/model";
 import type { FrameHandover, TransferOptions, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
+import type { PlanView } from "../../facts/network/plan-network.ts";
 
 /** Longer than several retransmissions of TCP, and than a slow answer of a healthy host. */
 const pauseLimitMs = 3_000;
@@ -53,4 +54,20 @@ export async function checkSwitchOver(
     fix: "give both hosts a shell with python3, as root or with sudo",
   } as const;
   return [...(guardLack === undefined ? [] : [unguarded(request, guardLack)]), ...(frames === undefined ? [] : [lost])];
+}
+
+const checkedPairs = new WeakMap<PlanView, Set<string>>();
+
+/** A plan tries the programs with the first VM of each pair of hosts, and warns only there. */
+export async function checkSwitchOverOnce(
+  world: World,
+  request: MoveRequest,
+  plan: PlanView,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const [checked = new Set<string>(), pair] = [checkedPairs.get(plan), `${request.source} ${request.target}`];
+  const vm = plan.described.get(request.vm);
+  if (vm === undefined || checked.has(pair)) return [];
+  checkedPairs.set(plan, checked.add(pair));
+  return await checkSwitchOver(world, request, vm, signal);
 }
