@@ -89,7 +89,7 @@ async function fullUplink(stage: Stage, say: Say): Promise<void> {
     overloadedMs === 0
       ? `This took ${durationText(totalMs)}. The uplink was busy, but never overloaded.`
       : `This took ${durationText(totalMs)}. The uplink was overloaded for ${durationText(overloadedMs)}.`;
-  await say(`Without Trunkline: virsh migrates the ${vms.length} VMs of ada, each as fast as it can.`);
+  await say("Without Trunkline: virsh migrates all VMs of ada, each as fast as it can.");
   const moves = vms.map(({ name }, at) => [name, others[at % others.length] ?? ""] as const);
   const without = await stage.uplinkUse(host, stage.virsh(...moves));
   await say(`${useText(without)} The VMs' own packets had to wait, or were dropped.`);
@@ -111,7 +111,7 @@ async function fullUplink(stage: Stage, say: Say): Promise<void> {
 async function trombone(stage: Stage, say: Say): Promise<void> {
   const { service, signal } = stage;
   const [pair, far] = [["app-01", "db-01"], "edsger"];
-  await say(`Without Trunkline: virsh migrates app-01 and db-01 to ${far}. Their gateway stays in the north.`);
+  await say("Without Trunkline: virsh migrates app-01 and db-01 to edsger. Their gateway stays in the north.");
   await stage.virsh(...pair.map((vm) => [vm, far] as const));
   await say("They share a host, but their traffic travels to the north and back: a trombone. It would stay so.");
   const move = await stage.until("a recommendation", async () =>
