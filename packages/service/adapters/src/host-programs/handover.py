@@ -143,9 +143,10 @@ class Source:
     def watch(self) -> None:
         counted_at, counted = time.monotonic(), (0, 0)
         while self.allowed_bytes == 0:
-            time.sleep(POLL_S)
             if self.captures and not any(len(one.unread) > one.repeated for one in self.captures):
                 select.select([one.wire for one in self.captures], [], [], QUIET_S)
+            # Right after a frame, the queue is never empty, and `lead_when_empty` would be too high.
+            time.sleep(POLL_S)
             with self.lock:
                 self.pump()
                 now, totals = time.monotonic(), (sum(one.seen for one in self.captures), sum(one.seen_bytes for one in self.captures))
