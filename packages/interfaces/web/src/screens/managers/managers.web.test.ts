@@ -40,6 +40,10 @@ test("a cluster of Proxmox VE is added, offers none of the manager's own actions
   await page.getByRole("button", { name: "Test" }).click();
   await page.getByText("lab works").waitFor();
   await expectAccessible(page);
+  await page.getByRole("button", { name: "Log in to the nodes" }).click();
+  expect(await dialog.getByLabel("ssh user").inputValue()).toBe("root");
+  await expectAccessible(page);
+  await page.keyboard.press("Escape");
 
   const actionsAt = async (address: string): Promise<string> => {
     await visit(page, address);
