@@ -26,7 +26,7 @@ export interface PlacedVm {
   readonly host: HostName;
 }
 
-/** What the matrix needs to know of a VM or a container. */
+/** The fields of a VM or container that the network matrix reads. */
 export interface NetworkUser {
   readonly vm: Pick<VmDescription, "id" | "name"> & { readonly nics: readonly Partial<Pick<VmNic, "mac" | "mtu">>[] };
   readonly host: HostName;

@@ -1,6 +1,6 @@
 /**
- * Connections to launcher.py, each of which runs one program many times. A new ssh session and a new Python cost ten
- * times more processor time than a run, and an evacuation needs three runs for each VM.
+ * A session is one ssh connection to launcher.py, which starts a process for each run of a program. Migrations share
+ * sessions, because logging in and starting Python for every run would slow an evacuation down.
  */
 import type { ChildProcess } from "node:child_process";
 import { messageOf } from "@trunkline/model";

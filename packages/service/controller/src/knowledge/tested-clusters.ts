@@ -1,4 +1,4 @@
-/** The clusters of Proxmox VE with an ssh login, and what the record of networks says about their nodes. */
+/** Lists the Proxmox VE clusters that have an ssh login, and the results of the packet tests on their nodes. */
 import { notTested } from "@trunkline/migration";
 import type { NodeTests } from "@trunkline/migration";
 import type { HostName, ManagerReading } from "@trunkline/model";
