@@ -12,8 +12,9 @@
  * A gap is the time between two echoes minus the sending interval. `silentMs` is the current gap, 0 without outstanding
  * echoes.
  *
- * A numbered datagram goes to the same port with each message. `lost` counts those without an answer between the first
- * and the newest answered one. It is absent if the VM answers none.
+ * A numbered datagram goes to the same port with each message. `lost` counts those without an answer, from the first
+ * answered one on. It is absent if the VM answers none. Only a later answer shows that a datagram is lost rather than
+ * late, so datagrams continue after `stop` until the answers have caught up.
  */
 import dgram from "node:dgram";
 import net from "node:net";
@@ -41,12 +42,13 @@ let isStopping = false;
 let expected = Buffer.alloc(0);
 const marks = [];
 let [oldest, newest] = [Infinity, 0];
+let lastBeforeStop = 0;
 const answered = new Set();
 
 const say = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 const figures = (kind) => {
   const silentMs = silenceUntilNow();
-  const lost = newest === 0 ? undefined : newest - oldest + 1 - answered.size;
+  const lost = newest === 0 ? undefined : Math.max(newest, lastBeforeStop) - oldest + 1 - answered.size;
   return { kind, lost, longestGapMs: Math.max(longestGapMs, silentMs), silentMs, sent, echoed, wrong, broken };
 };
 
@@ -84,12 +86,20 @@ createInterface({ input: process.stdin }).on("line", command).on("close", stop);
 
 function tick() {
   if (broken !== null || isStopping || socket.connecting || sent - echoed > windowBytes) return;
-  number += 1;
-  const message = Buffer.from(`${String(number).padStart(9, "0")}\n`);
+  const message = nextMessage();
   expected = Buffer.concat([expected, message]);
   sent += message.length;
   socket.write(message);
-  if (newest > 0 || number <= unansweredDatagrams) datagrams.send(message, Number(port), address, () => undefined);
+  if (newest > 0 || number <= unansweredDatagrams) sendDatagram(message);
+}
+
+function nextMessage() {
+  number += 1;
+  return Buffer.from(`${String(number).padStart(9, "0")}\n`);
+}
+
+function sendDatagram(message) {
+  datagrams.send(message, Number(port), address, () => undefined);
 }
 
 function command(line) {
@@ -117,8 +127,14 @@ function stop() {
   isStopping = true;
   clearInterval(sender);
   const giveUpAt = performance.now() + lastWordsMs;
+  const last = number;
   const waiter = setInterval(() => {
-    if (echoed < sent && broken === null && performance.now() < giveUpAt) return;
+    const areDatagramsDue = newest > 0 && newest < last;
+    if ((echoed < sent || areDatagramsDue) && broken === null && performance.now() < giveUpAt) {
+      if (areDatagramsDue) sendDatagram(nextMessage());
+      return;
+    }
+    lastBeforeStop = last;
     clearInterval(waiter);
     clearInterval(reporter);
     say(figures("end"));

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
 import type { AddressInfo } from "node:net";
@@ -10,7 +11,10 @@ interface End {
   readonly kind: string;
   readonly longestGapMs: number;
   readonly silentMs: number;
+  readonly lost?: number;
 }
+
+const program = fileURLToPath(new URL("echo-client.mjs", import.meta.url));
 
 /** Runs the client with an echo service that may stop answering. @returns the client's last report. */
 async function endOfSession(echoes: boolean, command?: string): Promise<End> {
@@ -23,7 +27,6 @@ async function endOfSession(echoes: boolean, command?: string): Promise<End> {
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const program = fileURLToPath(new URL("echo-client.mjs", import.meta.url));
   const { port } = server.address() as AddressInfo;
   const client = spawn(process.execPath, [program, "127.0.0.1", String(port), "5", "100"]);
   try {
@@ -59,4 +62,28 @@ it("continues to count a silence after a change of the interval", async () => {
 
 it("reports no silence if the last byte was answered", async () => {
   expect(await endOfSession(true)).toMatchObject({ kind: "end", silentMs: 0 });
+});
+
+it("counts datagrams that are lost right before the end, although TCP has all its answers", async () => {
+  const server = net.createServer((socket) => socket.on("error", () => undefined).pipe(socket)).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const datagrams = dgram.createSocket("udp4").bind(port, "127.0.0.1");
+  await once(datagrams, "listening");
+  const client = spawn(process.execPath, [program, "127.0.0.1", String(port), "5", "60000"]);
+  const dropped = { first: 11, last: 40 };
+  datagrams.on("message", (message, from) => {
+    const number = Number(message.toString());
+    if (number === dropped.first) client.stdin.write("stop\n");
+    if (number < dropped.first || number > dropped.last) datagrams.send(message, from.port, from.address);
+  });
+  try {
+    const lines: End[] = [];
+    for await (const line of createInterface({ input: client.stdout })) lines.push(JSON.parse(line) as End);
+    expect(lines.at(-1)).toMatchObject({ kind: "end", lost: 30 });
+  } finally {
+    client.kill();
+    datagrams.close();
+    server.close();
+  }
 });
