@@ -2,8 +2,9 @@
  * senders CABLE...: prints each source address that leaves this machine on one of the cables, but belongs neither to one
  * of its network cards nor to a guest. A switch with port security closes the port for such a frame.
  *
- * A guest is known by its first frame on a tap device, which this program sees before a bridge forwards it. TCP is left
- * out, so that migrations are not copied to this program.
+ * A guest is known by its first frame on a tap device, which this program sees before a bridge forwards it. Its address
+ * is printed too, because the target of a migration may announce it before the guest has sent there. TCP is left out, so
+ * that migrations are not copied to this program.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -65,6 +66,13 @@ static const char *cable_of(int index, char **cables) {
   return *cables;
 }
 
+static const char *text_of(const uint8_t *address) {
+  static char text[3 * ETH_ALEN];
+  snprintf(text, sizeof text, "%02x:%02x:%02x:%02x:%02x:%02x", address[0], address[1], address[2], address[3],
+           address[4], address[5]);
+  return text;
+}
+
 int main(int count, char **arguments) {
   int wire = socket(AF_PACKET, SOCK_RAW, htons(ETH_P_ALL)), bytes = QUEUE_BYTES;
   struct sock_fprog filter = {.len = sizeof wanted / sizeof *wanted, .filter = wanted};
@@ -85,10 +93,9 @@ int main(int count, char **arguments) {
     if (from.sll_pkttype == PACKET_OUTGOING) {
       const char *cable = cable_of(from.sll_ifindex, arguments + 1);
       if (cable == NULL) continue;
-      if (!is_of_card(source))
-        printf("foreign %02x:%02x:%02x:%02x:%02x:%02x on %s\n", source[0], source[1], source[2], source[3], source[4],
-               source[5], cable);
-    } else if (!may_be_of_guest(wire, from.sll_ifindex)) continue;
+      if (!is_of_card(source)) printf("foreign %s on %s\n", text_of(source), cable);
+    } else if (may_be_of_guest(wire, from.sll_ifindex)) printf("guest %s\n", text_of(source));
+    else continue;
     memcpy(known[known_count++ % KNOWN_MAX], source, ETH_ALEN);
   }
   perror("senders");

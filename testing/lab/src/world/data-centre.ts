@@ -42,9 +42,13 @@ export async function watchSenders(context: LabContext): Promise<void> {
 
 /** Returns the source addresses that hosts have sent, although they belong to no card or guest, such as "kvm1: MAC on eno3". */
 export function foreignSenders(labFolder: string): readonly string[] {
-  return readdirSync(labFolder).flatMap((node) => {
-    const file = join(labFolder, node, SENDERS_LOG);
-    const lines = existsSync(file) ? [...readFileSync(file, "utf8").matchAll(/^foreign (.*)$/gm)] : [];
-    return lines.map(([, sender]) => `${node}: ${sender}`);
-  });
+  const logs = readdirSync(labFolder)
+    .map((node) => ({ node, file: join(labFolder, node, SENDERS_LOG) }))
+    .flatMap(({ node, file }) => (existsSync(file) ? { node, text: readFileSync(file, "utf8") } : []));
+  const isOfGuest = (address: string): boolean => logs.some(({ text }) => text.includes(`guest ${address}`));
+  return logs.flatMap(({ node, text }) =>
+    [...text.matchAll(/^foreign (\S+) on (.*)$/gm)].flatMap(([, address = "", cable]) =>
+      isOfGuest(address) ? [] : `${node}: ${address} on ${cable}`,
+    ),
+  );
 }
