@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findKernel, labDown, labUp, openLab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { linesOf } from "./testing/complete-hosts.fixture.ts";
 import {
@@ -64,6 +64,17 @@ function moduleScript(): string {
     .join("\n");
 }
 
+/** Holds the listening at the guest's tap until the next copy begins, as a host does whose tcpdump starts slowly. */
+function listenOnlyDuringCopy(host: string): void {
+  const copies = "grep -sc 'initiating migration' /var/log/libvirt/qemu/app1.log";
+  const script = `#!/bin/sh
+case "$*" in *-pneqt*) while [ "$(${copies})" = "${on(host, `${copies} || true`).trim()}" ]; do sleep 0.1; done ;; esac
+exec /usr/bin/tcpdump "$@"
+`;
+  on(host, "cat >/usr/local/bin/tcpdump; chmod +x /usr/local/bin/tcpdump", script);
+  onTestFinished(() => void on(host, "rm /usr/local/bin/tcpdump"));
+}
+
 describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed ${seed}`, () => {
   const folder = mkdtempSync(join(tmpdir(), "tl-guests-"));
   let [source, target] = ["kvm1", "kvm2"];
@@ -99,6 +110,7 @@ describe.runIf(process.getuid?.() === 0)(`the checks of a guest's traffic, seed 
   ] as const)("a migration with a VLAN that only listening finds is %s", async ([, portHasVlan, slowly]) => {
     const plain = { firewall: "none", spanningTree: "nowhere", hasSecondMac: false, mtu: 1500, portMtu: 1500 } as const;
     configure({ ...plain, hasTag: true, portHasVlan });
+    if (slowly.length > 0) listenOnlyDuringCopy(source);
     const logOf = (host: string): string => on(host, "cat /var/log/libvirt/qemu/app1.log 2>/dev/null || true");
     const [sourceLog, targetLog] = [logOf(source), logOf(target)];
     const state = mkdtempSync(join(folder, "state-"));
