@@ -8,6 +8,7 @@ import type { Lab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
+import { captureDatagrams, unanswered } from "./testing/datagram-capture.fixture.ts";
 
 const name = "handover";
 const run = promisify(execFile);
@@ -80,11 +81,18 @@ async function slowMove(target: string): Promise<RunningCommand> {
 }
 
 describe("the frame handover", () => {
-  it("loses no datagram between the taps, also with the relay", async () => {
-    for (const transport of ["plain", "relay"]) {
-      const { measured } = await move("--transport", transport);
-      expect([measured?.packetsLost, (measured?.framesHandedOver ?? 0) > 0]).toEqual([0, true]);
-    }
+  // Open vSwitch keeps its cached flows for a moment after it has learned an address, so some datagrams reach no tap.
+  it.for(["plain", "relay"])("loses no datagram between the taps, with the transport %s", async (transport) => {
+    const namespaces = lab.plan.hosts.map(({ node }) => node.namespace);
+    const onHosts = await Promise.all(namespaces.map(captureDatagrams));
+    const atClient = await captureDatagrams(`tl-${name}-client`);
+    const { measured } = await move("--transport", transport);
+    const atTaps = onHosts.map((captured) => captured().filter(({ device }) => device.startsWith("vnet")));
+    const [one = [], other = []] = atTaps.map((datagrams) => datagrams.map(({ number }) => number));
+    expect(one.filter((number) => other.includes(number))).not.toEqual([]);
+    expect(unanswered(atTaps.flat())).toEqual([]);
+    expect(measured?.packetsLost).toBe(unanswered(atClient()).length);
+    expect(measured?.framesHandedOver).toBeGreaterThan(0);
     for (const { name: host } of lab.inventory().hosts)
       await expect.poll(async () => await lab.programPids(host, "vm1"), { timeout: 60_000 }).toEqual([]);
   });
