@@ -35,7 +35,7 @@ const firstSeedMax = 900_000_000;
 const atIdlePriority = ["bash", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"', "-"];
 /** The exit code of a benchmark that only exceeded speed limits, which happens on a busy machine. */
 const missedTarget = 3;
-const labBenchmarks = new Set(["controllers", "fabric-truth", "libvirt-rpc", "migration-overhead", "split-brain"]);
+const labBenchmarks = new Set(["controllers", "fabric-truth", "migrate-command", "split-brain"]);
 const program = ["node", "dist/program/trunkline.mjs"];
 
 const interruption = new AbortController();

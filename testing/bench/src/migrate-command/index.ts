@@ -9,12 +9,12 @@ import { TrunklineError } from "@trunkline/model";
 import { withTopology } from "../bench-lab.ts";
 import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";
-import { inTurn } from "../migration-overhead/in-turn.ts";
 import { numberOf } from "../number-of.ts";
 import { ratios, spreadOf } from "../paired.ts";
 import type { Pair } from "../paired.ts";
 import { tableOf } from "../table.ts";
 import { Administrator, sshTopology } from "./administrator.ts";
+import { inTurn } from "./in-turn.ts";
 
 export const description = "duration of migrations and evacuations on fast links, compared with virsh";
 
@@ -55,7 +55,7 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
 async function migrations({ lab, log, administrator, pairCount }: Bed): Promise<readonly Row[]> {
   const measure = async (work: string, limit: number, load: Parameters<Lab["loadGuest"]>[1]): Promise<Row> => {
     if ((await lab.loadGuest("vm1", load)) === undefined) throw new TrunklineError("lab.failed", "vm1 does not answer");
-    const { pairs } = await inTurn(pairCount, async (name, title) => {
+    const pairs = await inTurn(pairCount, async (name, title) => {
       const wallMs = await (name === "virsh" ? administrator.byVirsh(1) : administrator.migrate());
       log(`${work}, ${title}: ${name} ${wallMs} ms`);
       return wallMs;
