@@ -39,7 +39,7 @@ export function readTrace(folder: string): readonly TracedVm[] {
     }));
   } catch (error) {
     throw new TrunklineError("usage.invalid", `${folder} contains no trace: ${messageOf(error)}`, {
-      hint: "Name a folder with vms.json and cpu.u8.gz, as docs/reference/measurements.md describes them.",
+      hint: "Name a folder with vms.json and cpu.u8.gz, as testing/bench/README.md describes them.",
     });
   }
 }
