@@ -106,6 +106,10 @@ export class ServiceProcess {
     await this.#client.call("quarantine.change", call, callOptions());
   }
 
+  async set(path: string, value: unknown): Promise<void> {
+    await this.#client.call("service.set", { body: { path, value } }, callOptions());
+  }
+
   async move(id: MoveId): Promise<Move> {
     return await this.#client.call("moves.show", { params: { id } }, callOptions());
   }

@@ -111,6 +111,8 @@ async function runAll(
   const cells: CaseResult[] = [];
   const missed: FaultCase[] = [];
   try {
+    // Otherwise a link that was down can close its host for the next five minutes.
+    await context.service.set("failover.emptyCutOffHosts", false);
     for (const [fault, phase, disk] of wanted) {
       if (disk !== undefined)
         context.disk ??= await new LocalDisk(lab, signal).attach(
