@@ -106,7 +106,7 @@ export class ServiceProcess {
     await this.#client.call("quarantine.change", call, callOptions());
   }
 
-  async set(path: string, value: unknown): Promise<void> {
+  async set(path: string, value: string | number | boolean): Promise<void> {
     await this.#client.call("service.set", { body: { path, value } }, callOptions());
   }
 
