@@ -22,6 +22,7 @@ type ConsoleCall = FakeCall<"domainOpenConsole">;
 /** @param opened acts as the console after the reply */
 async function open(opened: (call: ConsoleCall, send: (status: number, text?: string) => void) => void) {
   const peer = await startFakeLibvirt({
+    connectGetLibVersion: (call) => call.reply({ version: 9_000_000n }),
     domainOpenConsole: (call) => {
       const send = (status: number, text = ""): void =>
         void call.socket.write(packetOf({ ...call.header, type: packetType.stream, status }, Buffer.from(text)));
