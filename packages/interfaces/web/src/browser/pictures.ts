@@ -50,7 +50,10 @@ for (const { name, address, open: openDialog } of places) {
   if (address.startsWith("/migrate?vm="))
     await page.getByRole("button", { name: /^Migrate to /, disabled: false }).waitFor();
   if (address.endsWith("/console")) await page.getByText(/^Connected/).waitFor();
-  await page.getByText(/^Checking\b/).first().waitFor({ state: "detached" });
+  await page
+    .getByText(/^Checking\b/)
+    .first()
+    .waitFor({ state: "detached" });
   const take = async (view: string): Promise<void> =>
     void (await page.screenshot({ path: join(target, `${name}-${view}.png`) }));
   if (folder === undefined) await take("light");
