@@ -615,9 +615,13 @@ export class UpdateController implements UpdatePlane {
         for (const vm of (await this.#runningOf(run, host, signal)) ?? [])
           if (updated.shutDown?.includes(vm) === true) await this.#powerVm(vm, { action: "shutdown" }, run.requestedBy);
         return;
-      case "start-vms":
-        await this.#replaceHost(updated, await this.#startVms(updated, run.requestedBy));
+      case "start-vms": {
+        const tried = await this.#startVms(updated, run.requestedBy);
+        // A start may be refused while another host is silent, so attempts during its reboot do not count.
+        const counts = !run.hosts.some(({ phase }) => phase === "rebooting");
+        await this.#replaceHost(updated, counts ? tried : { ...tried, startsFailed: updated.startsFailed ?? 0 });
         return;
+      }
       case "empty":
         await this.#empty(run, updated, run.requestedBy);
         return;
