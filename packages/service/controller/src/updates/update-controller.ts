@@ -618,7 +618,7 @@ export class UpdateController implements UpdatePlane {
       case "start-vms": {
         const tried = await this.#startVms(updated, run.requestedBy);
         // A start may be refused while another host is silent, so attempts during its reboot do not count.
-        const counts = !run.hosts.some(({ phase }) => phase === "rebooting");
+        const counts = !run.hosts.some((other) => isRebootingForUpdate(other));
         await this.#replaceHost(updated, counts ? tried : { ...tried, startsFailed: updated.startsFailed ?? 0 });
         return;
       }
