@@ -14,3 +14,9 @@ it.each([62_728_805, 85_329_439])(
     expect((await crashRuns(seed, 1, "recover-anywhere")).violations).toEqual([]);
   },
 );
+
+it("a stopped VM that virsh has migrated since the restored backup is held after a power cut", async () => {
+  const { violations, metrics } = await crashRuns(410_928_384, 1, "recover-anywhere");
+  expect(violations).toEqual([]);
+  expect(metrics.outcomes).toMatchObject({ restore: 1, "site power cut": 1, "held with an alarm": 1 });
+});

@@ -46,6 +46,8 @@ class Site {
   readonly #missed = new Set<string>();
   /** The host on which each stopped VM was shut down. */
   readonly #stoppedOn = new Map<string, string>();
+  /** The host of each VM in the restored backup. */
+  readonly #backedUpOn = new Map<string, string | undefined>();
   readonly #newFailureOf = changesIn("failure");
   #store: OpenStore;
   #controller: { readonly process: SimulatedProcess; readonly service: Service } | undefined;
@@ -143,6 +145,7 @@ class Site {
     this.#kill();
     const backup = await openStore({ path: ":memory:", clock });
     await copyTables(this.#store.access, backup.access);
+    for (const { name } of cluster.vms) this.#backedUpOn.set(name, cluster.runningOn(name)[0]);
     this.#service();
     await this.#pass(noticeMs);
     const { name } = this.#oneOf(cluster.vms);
@@ -198,8 +201,14 @@ class Site {
         stopped.delete(vm);
       }
     if (down().length > 0) this.#stage.run.event("held with an alarm");
-    this.#missed.clear();
+    for (const vm of this.#missed) if (!this.#isStoppedElsewhere(vm)) this.#missed.delete(vm);
     return open.length === 0 && down().length === 0 && this.#service().failover.status().vms.length === 0;
+  }
+
+  /** Until such a VM runs, nothing proves that its definition is newer than the one in the restored backup. */
+  #isStoppedElsewhere(vm: string): boolean {
+    const host = this.#backedUpOn.get(vm);
+    return host !== undefined && this.#user.stopped.has(vm) && this.#stoppedOn.get(vm) !== host;
   }
 
   async #useVirsh(...[action, vm]: Parameters<VirshUser["act"]>): Promise<void> {
