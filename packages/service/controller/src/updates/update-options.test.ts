@@ -162,6 +162,30 @@ describe("a VM that is shut down for the update", () => {
     });
   });
 
+  it("starts after the long reboot of another host, without a pause of the run", async () => {
+    const spec = clusterOf(4);
+    const hosts = spec.hosts.map((host) => (host.name === "h2" ? { ...host, bootMs: 480_000 } : host));
+    const act = async (stage: UpdateScenario): Promise<void> => {
+      await stage.begin(["h1", "h2"], { shutDown, atOnce: 2 });
+      await stage.reaches("rebooting", "h2");
+      await stage.until(() => !stage.cluster.host("h2").answers);
+      // The next controller has never read h2, which could therefore run the VM.
+      stage.kill();
+      await stage.takeOver();
+      await stage.reaches("returning");
+      await stage.clock.sleep(120_000, never);
+      expect(stage.cluster.host("h2").answers).toBe(false);
+      expect(stage.vmsOn("h1")).not.toContain("h1a");
+      expect(await stage.rest()).toMatchObject({ state: "completed" });
+      expect(stage.vmsOn("h1")).toEqual(["h1a", "h1b"]);
+    };
+    await UpdateScenario.play(
+      { ...spec, hosts },
+      act,
+      withInventory(() => ({ domain: "rack1" })),
+    );
+  });
+
   it("pauses the run if it does not start", async () => {
     await UpdateScenario.play(clusterOf(3), async (stage) => {
       stage.cluster.hooks.onCall = ({ name }) => (name === "start-vm" ? { refuse: "no such device" } : undefined);
