@@ -1,5 +1,6 @@
 import type { UpdateRun, UpdatedHost } from "@trunkline/model";
 import { continuedHost, inUpdatePhase, stoppedHost } from "./host-steps.ts";
+import type { HostUpdateStep } from "./host-steps.ts";
 import { unconfirmedRemovals } from "./need.ts";
 
 export const currentHostsOf = ({ hosts }: Pick<UpdateRun, "hosts">): readonly UpdatedHost[] =>
@@ -23,6 +24,21 @@ export function nextRunStep(run: UpdateRun, at: string, heldBack: string | null)
   if (updated > run.continuedAfter && (pause === "each" || (pause === "first" && run.continuedAfter === 0)))
     return { ...run, state: "paused", why: "look at the updated host, then continue" };
   return withHost(run, heldBack === null ? inUpdatePhase(next, "preparing", at) : { ...next, why: heldBack });
+}
+
+/**
+ * Applies one step for each current host. The run pauses when all of them ask for it. Until then, a host that asks
+ * stays as it is, so that it asks again.
+ */
+export function runAfterSteps(run: UpdateRun, steps: readonly HostUpdateStep[]): UpdateRun {
+  const pauses = steps.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.host}: ${pause}`]));
+  const isPaused = pauses.length === steps.length;
+  const hosts = run.hosts.map((before) => {
+    const step = steps.find(({ host }) => host.host === before.host);
+    if (step === undefined) return before;
+    return isPaused || step.pause === undefined ? step.host : { ...before, why: step.pause };
+  });
+  return isPaused ? { ...run, hosts, state: "paused", why: pauses.join("; ") } : { ...run, hosts };
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   nextHostUpdateStep,
   nextRunStep,
   releasedHost,
+  runAfterSteps,
   stoppedRun,
   unconfirmedRemovals,
   waitingHost,
@@ -360,10 +361,7 @@ export class UpdateController implements UpdatePlane {
     const failed = steps.find(({ host }) => host.phase === "failed");
     // The failure is stored first, so that no other host begins its installation in the same step.
     if (failed !== undefined) return { next: withHost(run, failed.host), act: () => "again" };
-    const after = steps.reduce((changed, { host }) => withHost(changed, host), run);
-    const pauses = steps.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.host}: ${pause}`]));
-    const isPaused = pauses.length === steps.length;
-    const next = isPaused ? { ...after, state: "paused" as const, why: pauses.join("; ") } : after;
+    const next = runAfterSteps(run, steps);
     const act = async (): Promise<AfterStep> => {
       await Promise.all(
         steps.map(async ({ host, action }) => {
@@ -371,7 +369,7 @@ export class UpdateController implements UpdatePlane {
         }),
       );
       if (await this.#addHost(signal)) return "again";
-      if (steps.some(({ host }, at) => host.phase !== current[at]?.phase)) return "again";
+      if (next.hosts.some(({ phase }, at) => phase !== run.hosts[at]?.phase)) return "again";
       return steps.every(({ host }) => host.phase === "preparing") ? { waitMs: limits.prepareAgainMs } : later;
     };
     return { next, act };

@@ -196,6 +196,33 @@ describe("a VM that is shut down for the update", () => {
   });
 });
 
+describe("a pause that becomes due while another host is updated", () => {
+  const spec = clusterOf(5);
+  const hosts = spec.hosts.map((host) =>
+    host.name === "h2" ? { ...host, updates: { packages: 3, installMs: 600_000 } } : host,
+  );
+  const inOneDomain = withInventory(() => ({ domain: "rack1" }));
+
+  it.each([
+    ["a VM does not start", "start-vm", ["h1a"]],
+    ["no VM returns", "prepare", []],
+  ])("follows after that host if %s", async (_, refused, shutDown) => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
+      await stage.begin(["h1", "h2", "h3"], { shutDown, atOnce: 2 });
+      await stage.reaches("installing", "h2");
+      stage.cluster.hooks.onCall = ({ name, host }) =>
+        name === refused && host === "h1" ? { refuse: "no such device" } : undefined;
+      const run = await stage.rest();
+      expect(run).toMatchObject({ state: "paused", why: expect.stringMatching(/^h1: .*no such device/) });
+      expect(run.hosts.slice(1).map(({ phase }) => phase)).toEqual(["done", "waiting"]);
+      stage.cluster.hooks.onCall = () => undefined;
+      expect(await stage.proceed()).toMatchObject({ state: "completed" });
+      expect(stage.vmsOn("h1")).toEqual(expect.arrayContaining(shutDown));
+    };
+    await UpdateScenario.play({ ...spec, hosts }, act, inOneDomain);
+  });
+});
+
 describe("a run without installation", () => {
   const rebootOnly = { install: false, reboot: "always" } as const;
 
