@@ -71,7 +71,8 @@ describe.skipIf(!isRoot)("the output agrees with virsh", () => {
     const { source, target } = await placesOf(lab, "vm1");
     const configured = await virsh(lab, source, "dumpxml", "vm1", "--migratable");
 
-    const report = (await trunkline("migrate", "vm1", "--to", target)) as MoveReport;
+    // libvirt does not count what the relay saves on the links.
+    const report = (await trunkline("migrate", "vm1", "--to", target, "--transport", "plain")) as MoveReport;
     expect(report).toMatchObject({ outcome: "completed", source, target, runsOn: target });
     expect(await placesOf(lab, "vm1")).toEqual({ source: target, target: source });
     expect(await virsh(lab, target, "domstate", "--reason", "vm1")).toBe("running (migrated)");
