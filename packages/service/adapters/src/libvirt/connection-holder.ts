@@ -10,6 +10,7 @@ export class ConnectionHolder {
   readonly #openLibvirt: OpenLibvirt;
   #connection: Connection | undefined;
   #opening: Opening | undefined;
+  #isClosed = false;
 
   constructor(openLibvirt: OpenLibvirt) {
     this.#openLibvirt = openLibvirt;
@@ -21,6 +22,7 @@ export class ConnectionHolder {
 
   async get(signal: AbortSignal): Promise<Connection> {
     if (this.standing !== undefined) return this.standing;
+    if (this.#isClosed) throw new Error("Trunkline has closed its connection");
     const opening = (this.#opening ??= this.#startOpening());
     opening.waiting += 1;
     try {
@@ -37,7 +39,9 @@ export class ConnectionHolder {
     void connection.close();
   }
 
+  /** Final: work that is still running would open a connection that keeps the process alive. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     const connection = this.#connection;
     this.#connection = undefined;
     if (this.#opening !== undefined) this.#forget(this.#opening);

@@ -20,6 +20,7 @@ export class OpenVSwitch implements VirtualSwitch {
   #database: Promise<VirtualSwitchClient> | undefined;
   #control: Promise<OvsControl> | undefined;
   #flows: Promise<OpenFlowConnection> | undefined;
+  #isClosed = false;
 
   constructor(name: string, access: SwitchAccess) {
     this.name = name;
@@ -86,7 +87,13 @@ export class OpenVSwitch implements VirtualSwitch {
     });
   }
 
+  /** Final: work that is still running would open a connection that keeps the process alive. */
   async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#disconnect();
+  }
+
+  async #disconnect(): Promise<void> {
     const [database, control, flows] = [this.#database, this.#control, this.#flows];
     this.#flows = undefined;
     this.#database = undefined;
@@ -129,9 +136,10 @@ export class OpenVSwitch implements VirtualSwitch {
 
   async #ask<T>(doing: string, work: () => Promise<T>): Promise<T> {
     try {
+      if (this.#isClosed) throw new Error("Trunkline has closed its connection");
       return await work();
     } catch (error) {
-      await this.close();
+      await this.#disconnect();
       if (error instanceof TrunklineError) throw error;
       throw new TrunklineError(
         "host.unreachable",
