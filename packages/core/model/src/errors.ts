@@ -221,7 +221,7 @@ export const errorTable = {
   },
   "move.network-lost": {
     meaning:
-      "The migration was cancelled, because a network of the VM no longer reached the target. The VM still runs on its source host.",
+      "The migration was cancelled, because a network of the VM no longer reached the target, or its test did not end in time. The VM still runs on its source host.",
     hint: "Find the fault with: trunkline network check",
   },
   "move.stalled": {

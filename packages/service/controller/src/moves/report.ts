@@ -151,7 +151,7 @@ export const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: Move
   }),
   network: ({ target }) => ({
     code: "move.network-lost",
-    message: `${target} lost a network of the VM, so the migration was cancelled. The VM stays on its host`,
+    message: `${target} lost a network of the VM or did not finish its test in time, so the migration was cancelled. The VM stays on its host`,
   }),
   stalled: ({ target }) => ({
     code: "move.stalled",

@@ -57,7 +57,7 @@ export type AutoCancelReason = "deadline" | "endless" | "stalled" | "storage" | 
 const targetFaults: Readonly<Partial<Record<AutoCancelReason, string>>> = {
   stalled: "receives no more data",
   storage: "cannot read the VM's disks",
-  network: "has lost a network of the VM",
+  network: "may have lost a network of the VM",
 };
 
 export interface MoveRun {
