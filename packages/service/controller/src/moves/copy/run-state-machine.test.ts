@@ -4,6 +4,7 @@ import { TrunklineError } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { runStateMachine } from "./run-state-machine.ts";
 import type { MoveRun } from "./run-state-machine.ts";
+import type { TargetWatch } from "./target-storage.ts";
 import { isRunning, scriptedWorld } from "../scripted-world.fixture.ts";
 import type { Script, ScriptedWorld } from "../scripted-world.fixture.ts";
 
@@ -73,6 +74,26 @@ describe("a migration", () => {
     const { state } = await runStateMachine({ ...options, world: timed, verdict });
     const hasFinished = calls.includes("finish@switching/finish");
     expect([state.phase, hasFinished, runningCopies(scripted)]).toEqual([phase, isFinished, 1]);
+  });
+
+  it("tells the watch of the target's networks when the copy is over", async () => {
+    const { world, journal, request } = scriptedWorld();
+    const answers: boolean[] = [];
+    let ask = (): void => undefined;
+    const network: TargetWatch = {
+      isInDoubt: false,
+      isLost: async () => await Promise.resolve(false),
+      watch: async (_onOutage, _signal, isCopying) => {
+        ask = () => void answers.push(isCopying());
+        ask();
+        await Promise.resolve();
+      },
+    };
+    const observer = { ...silent, phase: (phase: string) => (phase === "switching" ? ask() : undefined) };
+    const cancel = new AbortController().signal;
+    const options = { world, journal, request, verification: undefined, handover: undefined, observer, cancel };
+    await runStateMachine({ ...options, network });
+    expect([...new Set(answers)]).toEqual([true, false]);
   });
 
   it("is verified once, and already while the source is cleaned up", async () => {

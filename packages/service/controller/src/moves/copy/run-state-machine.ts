@@ -134,6 +134,8 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   ]);
   const mustWait = (): boolean => effects.awaitsVerdict || [...needs.values()].some(({ isInDoubt }) => isInDoubt);
 
+  const isCopying = (): boolean => state.phase === "copying";
+
   const askForPostCopy = (): void => {
     mailbox.put({ kind: "post-copy-requested" });
   };
@@ -211,7 +213,9 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         if (request.guest === "off") continue;
         if (request.driver === "client") void options.handover?.prepare(abortController.signal);
         for (const [why, need] of needs)
-          need.watch(() => endCopy(why), abortController.signal).catch((error: unknown) => mailbox.fail(error));
+          need
+            .watch(() => endCopy(why), abortController.signal, isCopying)
+            .catch((error: unknown) => mailbox.fail(error));
         poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
       }
     } while (!isAtRest(state));

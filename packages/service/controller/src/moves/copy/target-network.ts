@@ -55,7 +55,7 @@ export class TargetNetwork implements TargetWatch {
     return this.isInDoubt;
   }
 
-  async watch(onOutage: () => void, signal: AbortSignal): Promise<void> {
+  async watch(onOutage: () => void, signal: AbortSignal, isCopying: () => boolean): Promise<void> {
     const { clock, knowledge } = this.#world;
     // Between other hosts, test frames can disprove nothing.
     const joined = this.#nics.filter((nic) => areHostsJoined(this.#facts, nic, knowledge.networks));
@@ -66,7 +66,8 @@ export class TargetNetwork implements TargetWatch {
       const nowMs = clock.nowMs();
       lostSinceMs = this.#hasGap ? Math.min(lostSinceMs, nowMs) : Infinity;
       if (nowMs - lostSinceMs >= limits.outageMs) onOutage();
-      if (nowMs - testedMs < limits.pauseMs) continue;
+      // During the last pass, a test would end too late, and its programs would lengthen the pause on busy hosts.
+      if (nowMs - testedMs < limits.pauseMs || !isCopying()) continue;
       const onDoubt = (): void => {
         this.#doubtfulTest = test;
       };

@@ -20,7 +20,8 @@ export interface TargetWatch {
   readonly isInDoubt: boolean;
   /** Waits for the result of a test that is under way. */
   isLost(): Promise<boolean>;
-  watch(onOutage: () => void, signal: AbortSignal): Promise<void>;
+  /** @param isCopying false once the guest is paused for the last pass. */
+  watch(onOutage: () => void, signal: AbortSignal, isCopying: () => boolean): Promise<void>;
 }
 
 export class TargetStorage implements TargetWatch {
