@@ -173,14 +173,19 @@ it.each(injections)("no work is repeated or lost if the leader is $what", async 
 
   const next = await leaderAfter(inject, three);
 
-  await soon("all requests are complete", endMs, async () => {
-    const moves = await next.client.call("moves.list", { query: { isOver: false } }, within()).catch(() => undefined);
-    const { evacuation } = (await next.client
-      .call("maintenance.show", { params: { name: h1 } }, within())
-      .catch(() => undefined)) ?? { evacuation: null };
+  const progress = async () => {
+    const moves = await next.client.call("moves.list", { query: { isOver: false } }, within());
+    const { evacuation } = await next.client.call("maintenance.show", { params: { name: h1 } }, within());
+    const standby = await next.client.call("power.show", { params: { name: h4 } }, within());
     const isAsleep = inject.mayKeepAwake === true || cluster.host("h4").power === "off";
-    return moves?.items.length === 0 && evacuation?.state === "done" && isAsleep;
-  });
+    const left = [
+      ...moves.items,
+      ...(evacuation?.state === "done" ? [] : [evacuation]),
+      ...(isAsleep ? [] : [standby]),
+    ];
+    return left.map((one) => JSON.stringify(one));
+  };
+  await expect.poll(progress, { timeout: endMs, interval: 250 }).toEqual([]);
   expect(cluster.violations()).toEqual([]);
   expect(cluster.supply("h4").switched).toEqual({ off: cluster.host("h4").power === "off" ? 1 : 0, on: 0 });
   const { items } = await next.client.call("vms.list", { query: {} }, within());

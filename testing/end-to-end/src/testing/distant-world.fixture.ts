@@ -11,6 +11,13 @@ interface Waiting {
   readonly reject: (error: unknown) => void;
 }
 
+/** All members that return no promise, and therefore cannot run in the other process. */
+type Immediate<Port> = {
+  [
+    Name in keyof Port as NonNullable<Port[Name]> extends (...values: never[]) => Promise<unknown> ? never : Name
+  ]-?: Port[Name];
+};
+
 class Line {
   readonly #waiting = new Map<number, Waiting>();
   readonly #listeners = new Map<number, (value: unknown) => void>();
@@ -61,10 +68,10 @@ class Line {
     const end = (): void => {
       void this.call(target, "", []).catch(() => undefined);
     };
-    // Methods that return no promise cannot run in the other process.
-    const known = {
+    const known: Immediate<Transfer> = {
       encryption: () => ({ isEncrypted: false }),
       transportProblem: () => undefined,
+      guardProblem: () => undefined,
       relayedBytes: () => undefined,
     };
     return distant<Transfer>(this, target, Object.assign(end, known));
