@@ -13,7 +13,7 @@ import type { ServiceFixture } from "./service.fixture.ts";
 import { setStage } from "./stage.fixture.ts";
 
 const stage = setStage();
-/** Timeout for evacuating a host and migrating twenty VMs. */
+/** Timeout for evacuating a host and migrating most VMs. */
 const timeout = { timeout: 300_000 };
 const requestTimeout = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) });
 
@@ -89,17 +89,18 @@ test.each(["by keyboard alone", "by mouse"])(
     await page.locator(".xterm-accessibility").getByText("web-02", { exact: true }).first().waitFor();
     await page.keyboard.press("Control+Alt");
 
-    // Tuesday: migrate one VM, then all except the large ones.
+    // Tuesday: migrate one VM, then all except the large ones and one whose VLAN does not leave its host.
     await search("migrate web-02");
     await heading("Migrate web-02");
     await press(page.getByRole("button", { name: /^Migrate to /, disabled: false }));
     await page.getByText("Completed", { exact: true }).waitFor(timeout);
     await openScreen("Virtual machines");
     await tick(page.getByLabel("Select all on this page"));
-    for (const name of ["cache-01", "db-01", "db-02", "db-03"]) await tick(page.getByLabel(`Select ${name}`));
-    await press(button("Migrate 20 VMs"));
-    await heading("Migrate 20 VMs");
-    await press(page.getByRole("button", { name: "Migrate 20 VMs", disabled: false }));
+    for (const name of ["build-02", "cache-01", "db-01", "db-02", "db-03"])
+      await tick(page.getByLabel(`Select ${name}`));
+    await press(button("Migrate 19 VMs"));
+    await heading("Migrate 19 VMs");
+    await press(page.getByRole("button", { name: "Migrate 19 VMs", disabled: false }));
     await heading("Migrations");
     const done = async (): Promise<number> => {
       const { items } = await service.client.call(
@@ -109,7 +110,7 @@ test.each(["by keyboard alone", "by mouse"])(
       );
       return items.filter(({ state }) => state.phase === "completed").length;
     };
-    await expect.poll(done, { ...timeout, interval: 2_000 }).toBeGreaterThan(20);
+    await expect.poll(done, { ...timeout, interval: 2_000 }).toBeGreaterThan(19);
     await button("No migrations running").waitFor(timeout);
 
     // Wednesday: evacuate a host with a VM that must stay there because of its licence.
