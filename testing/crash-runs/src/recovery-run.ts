@@ -275,7 +275,7 @@ class Site {
     this.#controller = undefined;
   }
 
-  /** Replaces killed controllers meanwhile. */
+  /** Waits for the condition, and starts a new controller whenever one was killed. */
   async #until(isDone: () => Promise<boolean>, withinMs: number): Promise<void> {
     for (let waitedMs = 0; waitedMs < withinMs; waitedMs += pollMs) {
       this.#service();

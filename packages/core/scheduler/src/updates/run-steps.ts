@@ -27,8 +27,8 @@ export function nextRunStep(run: UpdateRun, at: string, heldBack: string | null)
 }
 
 /**
- * Applies one step for each current host. The run pauses when all of them ask for it. Until then, a host that asks
- * stays as it is, so that it asks again.
+ * Applies the next step of each host that is being updated. The run pauses only if every step requests a pause.
+ * Otherwise a step that requests one is not applied, so the next round repeats the request.
  */
 export function runAfterSteps(run: UpdateRun, steps: readonly HostUpdateStep[]): UpdateRun {
   const pauses = steps.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.host}: ${pause}`]));

@@ -39,7 +39,7 @@ export class ConnectionHolder {
     void connection.close();
   }
 
-  /** Final: work that is still running would open a connection that keeps the process alive. */
+  /** Later calls fail, because a new connection would keep the process from exiting. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const connection = this.#connection;

@@ -87,7 +87,7 @@ export class OpenVSwitch implements VirtualSwitch {
     });
   }
 
-  /** Final: work that is still running would open a connection that keeps the process alive. */
+  /** Later calls fail, because a new connection would keep the process from exiting. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#disconnect();
