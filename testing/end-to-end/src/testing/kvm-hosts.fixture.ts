@@ -31,8 +31,8 @@ export class KvmHosts {
     const topology = join(folder, "empty.yaml");
     writeFileSync(topology, JSON.stringify({ ...(parse(readFileSync(linuxHosts, "utf8")) as object), vms: [] }));
     await releaseLab({ name, topology, folder, hosts: { release } });
-    // The lab's wrapper for emulated guests changes their memory size.
-    for (const host of this.names) this.on(host, "umount /usr/bin/qemu-system-x86_64");
+    // If the lab emulates its guests, it changes their memory size and hides KVM. These guests need not boot.
+    for (const host of this.names) this.on(host, "umount /usr/bin/qemu-system-x86_64 /dev/kvm");
   }
 
   async down(): Promise<void> {

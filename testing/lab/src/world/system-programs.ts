@@ -39,12 +39,16 @@ export async function buildSystemPrograms(context: LabContext): Promise<void> {
 /**
  * Mounts host/emulator.sh over the emulator of hosts with Linux bridges. All releases use it, because source and target
  * of a migration need the same memory size, and one of them may need the wrapper.
+ *
+ * Also hides a /dev/kvm under which guests do not boot. libvirt would offer it, and the drill would use it. The cover is
+ * read-only, because libvirt probes QEMU again and again while it can write to a /dev/kvm that QEMU cannot use.
  */
 export async function wrapEmulator(context: LabContext, host: HostPlan, { domainType }: Emulator): Promise<void> {
   if (host.system === undefined || host.bridge !== undefined || domainType === "kvm") return;
   const mountWrapper = `[ -e ${REAL_EMULATOR} ] && exit
     touch ${REAL_EMULATOR}
     mount --bind ${EMULATOR} ${REAL_EMULATOR}
-    mount --bind ${FOLDER}/emulator ${EMULATOR}`;
+    mount --bind ${FOLDER}/emulator ${EMULATOR}
+    [ ! -e /dev/kvm ] || mount --bind -o ro ${FOLDER}/emulator /dev/kvm`;
   await run([...inSystem(context, host.system), "sh", "-ec", mountWrapper], { signal: context.signal });
 }
