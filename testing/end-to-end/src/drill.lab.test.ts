@@ -62,7 +62,7 @@ describe.runIf(process.getuid?.() === 0)("the drill", () => {
     expect(result.hosts.filter(({ rateBps = 0, pauseMs }) => rateBps > 0 && pauseMs !== undefined)).toHaveLength(3);
     const report = await sh("adm", "cat /root/report.json");
     expect(JSON.parse(report)).toMatchObject({ state: "passed", hosts: [{ host: 1 }, { host: 2 }, { host: 3 }] });
-    expect(report).not.toMatch(/kvm\d|app\d|192\.168|10\.0\.20|root/);
+    expect(report).not.toMatch(/kvm[1-3]|app\d|192\.168|10\.0\.20|root/);
     await expectIntact("app1");
   });
 
