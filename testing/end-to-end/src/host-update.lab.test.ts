@@ -49,12 +49,12 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
   }
 
   /** On a busy machine, the first checks of a controller may take longer than a request. */
-  async function dryRun(attempts = 5): Promise<UpdatePlan> {
+  async function dryRun(words: readonly string[] = [], attempts = 5): Promise<UpdatePlan> {
     try {
-      return ((await update("run", "--dry-run")) as { plan: UpdatePlan }).plan;
+      return ((await update("run", "--dry-run", ...words)) as { plan: UpdatePlan }).plan;
     } catch (error) {
       if (attempts === 1 || !String(error).includes("repeat the dry run")) throw error;
-      return await dryRun(attempts - 1);
+      return await dryRun(words, attempts - 1);
     }
   }
 
@@ -118,7 +118,11 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
     expect((await qemuVersions()).slice(0, 2)).toEqual(qemuBefore.slice(1));
     const releases = hosts.map((host) => readFileSync(join(lab.plan.folder, host, "software/release"), "utf8"));
     expect(releases).toEqual(["trixie", "testing", "sid"]);
-    expect((await dryRun()).hosts.filter(({ isDue }) => isDue)).toEqual([]);
+    // These hosts also see the processes of the machine, whose libraries may have been replaced.
+    const after = (await dryRun(["--reboot", "never"])).hosts;
+    expect(after.map(({ isDue, reboot }) => [isDue, reboot.filter((why) => !why.includes("libraries"))])).toEqual(
+      hosts.map(() => [false, []]),
+    );
   });
 
   test("leaves each VM on its original host, never restarted and without damage", async () => {
