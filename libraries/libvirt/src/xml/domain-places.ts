@@ -127,7 +127,7 @@ const places: readonly (readonly [RegExp, Kind | Decide])[] = [
     /^(?:controller|disk|filesystem|serial|parallel|console|channel|smartcard|memory|redirdev)(?::[\w-]+)?\/target/,
     "local",
   ],
-  [/^disk(?::\w+)?@device$|^os\/boot@dev$/, "local"],
+  [/^disk(?::\w+)?@device$|^os\/boot@dev$|^video\/model:virtio@device$/, "local"],
   [/^disk.*\/(?:serial|wwn|vendor|product|iotune\/group_name|throttlefilters\/.*)$/, "local"],
   [/^interface.*\/mac(?::\w+)?@/, "local"],
   // Addresses of the guest, and parameters of its network filter.

@@ -48,6 +48,7 @@ describe("values that refer to something outside the VM", () => {
       <interface type="user"><mac address="52:54:00:00:00:01" type="static"/><ip family="ipv4" address="10.0.2.9"/>
         <driver name="vhost"><host csum="off" gso="on"/><guest tso4="off"/></driver><target dev="vnet0"/></interface>
       <channel type="spicevmc"><target type="virtio" name="com.redhat.spice.0"/><address type="virtio-serial" port="2"/></channel>
+      <video><model type="virtio" heads="1" primary="yes" device="virtio-vga"/></video>
       <memballoon model="virtio"><address type="pci" domain="0x0000" bus="0x05" slot="0x00" function="0x0"/></memballoon></devices>`;
     expect(inDomain(guest)).toEqual([]);
   });

@@ -45,7 +45,7 @@ export function unknownsText(unknowns: readonly Unknown[]): string {
     const more = vms.length - namedVms;
     const names = `${vms.slice(0, namedVms).join(", ")}${more > 0 ? ` and ${countText(more, "more VM")}` : ""}`;
     const list = rules.join(", ");
-    if (topic === "other") return `the result of ${list} is unknown`;
+    if (topic === "other") return `the result of a check of ${names} is unknown (${list})`;
     return topic === "network"
       ? `it is unknown whether the network reaches ${names} on the target (${list})`
       : `it is unknown whether the target has the data of ${names} (${list})`;

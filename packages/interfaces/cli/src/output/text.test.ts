@@ -110,7 +110,7 @@ describe("the text of checks", () => {
   it("names in each summary what is unknown about the network and the data", () => {
     const checks = [unasked("vlan-heard"), unasked("disk-reachable"), unasked("cpu-compatible")];
     expect(readyText({ ...report, checks })).toBe(
-      "vm1 can migrate to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of cpu-compatible is unknown; nothing was changed",
+      "vm1 can migrate to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of a check of vm1 is unknown (cpu-compatible); nothing was changed",
     );
     expect(readyText({ ...report, checks: [] })).toBe("vm1 can migrate to h2; nothing was changed");
     expect(terminalText(checkLines(checks, false))).toContain(
