@@ -39,6 +39,11 @@ export interface RoundGoals {
   readonly maxMoves?: number | undefined;
 }
 
+interface Bounds {
+  readonly minGain: number;
+  readonly maxMoves: number | undefined;
+}
+
 export interface Round {
   readonly scoreBefore: number;
   readonly steps: readonly Step[];
@@ -60,8 +65,8 @@ function fromBeginning(newTable: () => PressureTable, { threshold, maxMoves }: R
   const levels = improveByGain(table, { minGains, surely: threshold - 1, maxMoves });
   const lower = Array.from({ length: threshold - 1 }, () => levels.next().value ?? placementOf(table));
   const wanted = levels.next().value ?? placementOf(table);
-  const minGain = minGainByThreshold[threshold];
-  const steps = stepsTo(withUsualTargets(newTable, origins, wanted, { minGain, maxMoves }), newTable(), minGain);
+  const bounds = { minGain: minGainByThreshold[threshold], maxMoves };
+  const steps = stepsTo(withUsualTargets(newTable, origins, wanted, bounds), newTable, bounds);
   return { scoreBefore, steps, lower, higher: () => [...levels] };
 }
 
@@ -73,7 +78,7 @@ function withUsualTargets(
   newTable: () => PressureTable,
   origins: Placement,
   wanted: Placement,
-  { minGain, maxMoves }: { readonly minGain: number; readonly maxMoves: number | undefined },
+  { minGain, maxMoves }: Bounds,
 ): Placement {
   const moved = [...wanted.keys()].filter((vm) => wanted[vm] !== origins[vm]);
   if (moved.length === 0 || moved.length > limits.restartedPlanMoves) return wanted;
@@ -111,16 +116,28 @@ function continued(newTable: () => PressureTable, { threshold, maxMoves }: Round
   const isSame = !kept.some(({ isTemporary }) => isTemporary) && wanted.every((host, vm) => host === replayed[vm]);
   return {
     ...round,
-    steps: isSame ? kept : stepsTo(wanted, newTable(), minGainByThreshold[threshold]),
+    steps: isSame ? kept : stepsTo(wanted, newTable, { minGain: minGainByThreshold[threshold], maxMoves }),
     higher: () => [...levels],
   };
 }
 
-/** If the placement cannot be reached, the steps up to there must be worth it by themselves. */
-function stepsTo(wanted: Placement, table: PressureTable, minGain: number): readonly Step[] {
-  const scoreBefore = table.score();
-  const { steps, stuck } = inOrder(table.withAllMemory(), wanted);
-  return stuck.length > 0 && scoreBefore - table.score() < minGain ? [] : steps;
+/**
+ * If the placement cannot be reached, the steps up to there must be worth it by themselves. Single moves follow them,
+ * because the search has left those out for the sake of that placement.
+ */
+function stepsTo(wanted: Placement, newTable: () => PressureTable, { minGain, maxMoves }: Bounds): readonly Step[] {
+  const ordered = newTable();
+  const [scoreBefore, origins] = [ordered.score(), placementOf(ordered)];
+  const { steps, stuck } = inOrder(ordered.withAllMemory(), wanted);
+  if (stuck.length === 0) return steps;
+  const kept = scoreBefore - ordered.score() < minGain ? [] : steps;
+  const table = newTable();
+  for (const { vm, target } of kept) table.place(vm, target);
+  const scoreKept = table.score();
+  improveByGain(table, { minGains: [minGain], surely: -1, maxMoves, origins }).next();
+  if (table.score() === scoreKept) return kept;
+  const further = inOrder(newTable().withAllMemory(), placementOf(table));
+  return further.stuck.length === 0 ? further.steps : kept;
 }
 
 /** Makes the steps that are still allowed and worth their cost. */
