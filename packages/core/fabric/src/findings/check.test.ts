@@ -8,6 +8,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Fabric } from "../fabric.ts";
 import { applyChanges } from "../fix/apply.ts";
 import { segmentReach } from "../layer-two/segment-reach.ts";
+import { endName } from "../ports.ts";
 import { checkFabric, checkMoves } from "./check.ts";
 import { drawnNetwork } from "./drawn-networks.fixture.ts";
 import { reversedFabric } from "./fabric-shuffle.fixture.ts";
@@ -112,14 +113,32 @@ test("certain blocks in random networks with unread ports are also true with all
   fc.assert(
     fc.property(drawnMove, ([fabric, host, unread]) => {
       const index = indexFabric(fabric);
-      const before = new Set(foundIn(fabric, host).filter(isCertainBlock).map(blockKey));
-      const after = foundIn(withUnreadPorts(fabric, unread), host).filter(isCertainBlock);
+      const partly = withUnreadPorts(fabric, unread);
+      const read = [fabric, withOpenUplinks(fabric, partly)].flatMap((one) => foundIn(one, host));
+      const before = new Set(read.filter(isCertainBlock).map(blockKey));
+      const after = foundIn(partly, host).filter(isCertainBlock);
       const additional = after.filter((finding) => !before.has(blockKey(finding)));
       expect(additional.filter((finding) => !isCutOff(index, finding)).map(({ message }) => message)).toEqual([]);
     }),
     { numRuns: 100 },
   );
 });
+
+/** A host may use each cable that has an unread end, so a proven gap behind it blocks as if that end had all VLANs. */
+function withOpenUplinks(fabric: Fabric, partly: Fabric): Fabric {
+  const index = indexFabric(partly);
+  const hosts = fabric.devices.filter(({ kind }) => kind === "host");
+  const ends = hosts.flatMap(({ name }) => index.linksOf(name)).flatMap(({ near, far }) => [near, far]);
+  const unread = new Set(ends.filter((end) => index.port(end)?.vlans.kind === "unknown").map(endName));
+  const vlans = { kind: "trunk", trunks: "all" } as const;
+  const devices = fabric.devices.map((device) => ({
+    ...device,
+    ports: device.ports.map((port) =>
+      unread.has(endName({ device: device.name, port: port.name })) ? { ...port, vlans } : port,
+    ),
+  }));
+  return { ...fabric, devices };
+}
 
 /** Unread ports may change the devices that a finding names, but these devices must really be disconnected. */
 function isCutOff(index: FabricIndex, { rule, subjects, message }: Finding): boolean {
