@@ -2,7 +2,7 @@ import { commandLine, TrunklineError } from "@trunkline/model";
 import type { HostName, InventoryHost } from "@trunkline/model";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import type { HostSoftware } from "@trunkline/ports";
-import { bootIdCommand, errorOutputOf } from "../shell/commands.ts";
+import { bootIdCommand, bootIdIn, errorOutputOf } from "../shell/commands.ts";
 import type { HostShell, ShellResult } from "../shell/host-shell.ts";
 import { incomplete, sectionsOf } from "../shell/sections.ts";
 import type { Sections } from "../shell/sections.ts";
@@ -86,8 +86,11 @@ export function shellSoftware(
       reasonsIn(await ask("read the reasons to reboot", (own) => rebootReasonsCommand(own, folder), signal)),
     obstacles: async (signal) => obstaclesIn(await ask("check the packages of", obstaclesCommand, signal)),
     bootId: async (signal) => {
-      const { stdout } = await run("read the boot ID of", () => bootIdCommand, signal);
-      return stdout.trim();
+      const doing = "read the boot ID of";
+      const answer = await run(doing, () => bootIdCommand, signal);
+      const bootId = bootIdIn(answer.stdout);
+      if (bootId === undefined) throw commandFailed(host, doing, answer);
+      return bootId;
     },
     reboot: async (bootId, signal) => {
       await run("reboot", () => rebootCommand(bootId), signal);

@@ -51,7 +51,7 @@ function answer(host: DiskHost, command: readonly string[]): ShellResult {
   const none = failed(`${command[0] ?? ""}: '${last}': No such file or directory`);
   switch (command[0]) {
     case "cat":
-      return succeeded(`${host.bootId}\n`);
+      return succeeded(`${Buffer.from(host.bootId).toString("hex").padEnd(36, "0")}\n`);
     case "stat": {
       if (command[3]?.endsWith("%n") === true) return statOfMany(host, command.slice(4));
       if (mount === undefined || file === undefined) return none;

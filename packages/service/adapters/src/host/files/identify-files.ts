@@ -7,6 +7,7 @@ import { sharedLimits, unidentified } from "@trunkline/ports";
 import type { Inode } from "@trunkline/ports";
 import {
   bootIdCommand,
+  bootIdIn,
   errorOutputOf,
   isAbsent,
   lastLine,
@@ -30,7 +31,7 @@ export async function identifyFiles(
       ...paths.map(async (path) => await placeOf(shell, path, signal)),
     ]);
     // A login script may print lines before the ID.
-    const bootId = boot.status === 0 ? boot.stdout.trim().split("\n").at(-1) || undefined : undefined;
+    const bootId = boot.status === 0 ? bootIdIn(boot.stdout) : undefined;
     return places.map((place) => ({ bootId, place }));
   } catch (error) {
     return unidentified(paths, messageOf(error));

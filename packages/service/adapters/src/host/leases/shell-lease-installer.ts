@@ -2,7 +2,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { HostName, LeaseFileChange } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { LeaseInstaller } from "@trunkline/ports";
-import { bootIdCommand, errorOutputOf } from "../../shell/commands.ts";
+import { bootIdCommand, bootIdIn, errorOutputOf } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { incomplete } from "../../shell/sections.ts";
 import { leaseFilesFor } from "./lease-files.ts";
@@ -33,6 +33,11 @@ export function shellLeaseInstaller(shell: HostShell, host: HostName, root = "")
     if (answer.status !== 0) throw refused(errorOutputOf(answer));
     return answer.stdout;
   };
+  const readBootId = async (timeoutMs: number, signal: AbortSignal): Promise<string> => {
+    const bootId = bootIdIn(await run(bootIdCommand, timeoutMs, signal));
+    if (bootId === undefined) throw refused("the answer contains no boot ID");
+    return bootId;
+  };
   return {
     survey: async (path, signal) => {
       const survey = leaseSurveyIn(await run(surveyCommand(root, path), limits.joinMs, signal));
@@ -51,11 +56,11 @@ export function shellLeaseInstaller(shell: HostShell, host: HostName, root = "")
     },
     undo: async (dryRun, signal) => changesIn(await run(undoCommand(root, dryRun), limits.undoMs, signal)),
     tryWatchdog: async (signal) => {
-      const bootId = await run(bootIdCommand, limits.joinMs, signal);
+      const bootId = await readBootId(limits.joinMs, signal);
       await run(tryWatchdogCommand(root), limits.joinMs, signal);
-      return bootId.trim();
+      return bootId;
     },
-    bootId: async (signal) => (await run(bootIdCommand, sharedLimits.shellMs, signal)).trim(),
+    bootId: async (signal) => await readBootId(sharedLimits.shellMs, signal),
   };
 }
 

@@ -7,6 +7,7 @@ import { canRun } from "../../host-programs/host-program.ts";
 import {
   askShell,
   bootIdCommand,
+  bootIdIn,
   isAbsent,
   knownOr,
   lastLine,
@@ -23,8 +24,7 @@ import { vmStartersOf } from "./vm-starters.ts";
 export const shellSystem = (shell: HostShell): OperatingSystem => ({
   responds: async (signal) => await runsCommands(shell, sharedLimits.hostAnswerMs, signal),
   uptimeS: async (signal) => await askShell(shell, ["cat", "/proc/uptime"], signal, ({ stdout }) => secondsIn(stdout)),
-  bootId: async (signal) =>
-    await askShell(shell, bootIdCommand, signal, ({ stdout }) => /^[\da-f-]{36}$/m.exec(stdout)?.[0]),
+  bootId: async (signal) => await askShell(shell, bootIdCommand, signal, ({ stdout }) => bootIdIn(stdout)),
   resources: async (request, signal) => await readResources(shell, request, signal),
   utcOffset: async (signal) =>
     await askShell(shell, ["env", "-u", "TZ", "date", "+%z"], signal, ({ stdout }) => /^[+-]\d{4}$/m.exec(stdout)?.[0]),

@@ -38,6 +38,13 @@ describe("an image with the same path on two hosts", () => {
     expect(await kindOf(host("a", ext4(nas)), host("a", ext4(store("disk", 13))))).toBe("different");
   });
 
+  it("is not the same file because both hosts answer with a greeting instead of their boot ID", async () => {
+    const refuses = ([program]: readonly string[]): ShellResult | undefined =>
+      program === "cat" ? { status: 0, stdout: "Welcome!\n", stderr: "" } : undefined;
+    const own = (bootId: string): DiskHost => host(bootId, ext4(store("disk")), { refuses });
+    expect(await kindOf(own("a"), own("b"))).toBe("unknown");
+  });
+
   it("is identified by a temporary file if one host exports its local folder to the other", async () => {
     expect(await kindOf(host("a", ext4(nas)), host("b", nfs("192.0.2.1")))).toBe("same");
     expect(await kindOf(host("a", ext4(store("disk", 13))), host("b", nfs("192.0.2.1")))).toBe("different");

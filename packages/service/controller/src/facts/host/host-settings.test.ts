@@ -25,7 +25,7 @@ const succeeded = (stdout: string) => ({ status: 0, stdout, stderr: "" });
 
 function host(bootId: string, config: string, files: Readonly<Record<string, string>> = {}): HostShell {
   return shellOf({
-    bootId: bootId.padEnd(36, "0"),
+    bootId,
     mounts: { "/vms": mounted("fuse.mfs", "mfs#master:9421", store) },
     refuses: (command) => {
       const last = command.at(-1) ?? "";
