@@ -140,9 +140,13 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
     expect(run.hosts.map(({ host, packages }) => [host, packages.length])).toEqual(
       plan.hosts.map(({ host, updates }) => [host, updates]),
     );
-    for (const { host, vms: leaving } of plan.hosts)
-      for (const { name: vm, target } of leaving)
-        expect([vm, ...processesOf(vm).map((one) => one.host)]).toEqual([vm, host, target, host]);
+    for (const { host, vms: leaving } of plan.hosts) {
+      const ways = leaving.map(({ name: vm }) => processesOf(vm).map((one) => one.host));
+      const shown = leaving.map(({ target }) => [host, target, host]);
+      console.info(`${host}: planned ${shown.join(" ")}, migrated ${ways.join(" ")}`);
+      // The VMs are equal, so their load at the host's turn decides which of them gets which target.
+      expect(ways.map(String).toSorted()).toEqual(shown.map(String).toSorted());
+    }
     expect(plan.hosts.flatMap((host) => host.vms)).toHaveLength(vms.length);
     const planned = plan.hosts.map(({ qemu }, at) => qemu?.to ?? qemuBefore[at]);
     expect(await qemuVersions()).toEqual(planned);
