@@ -88,7 +88,12 @@ async function askPlans(
   const listed = (await moves.targets(vm, never)).targets.flatMap(({ host, obstacle }) =>
     obstacle === null ? host : [],
   );
-  const evacuation = await hosts.previewEvacuation(home, never);
+  let evacuation = await hosts.previewEvacuation(home, never);
+  // Tests of many missing VLANs outlast a measured dirty rate. A plan then assumes one, until a dry run measures again.
+  if (evacuation.waves[0]?.[0]?.predicted.basis.includes("changed (assumed)") === true) {
+    await moves.preview({ ...defaultMoveOptions, vm, target: choice?.target }, never);
+    evacuation = await hosts.previewEvacuation(home, never);
+  }
   const leave: Rule = {
     name: "leave",
     kind: "off",
