@@ -23,7 +23,8 @@ const cannotRun = {
   "names the reader's own machines or files": /\b(?:kvm\d|web1|vm1|pve\d|vcenter|leaf\d|ID)\b|</,
   "starts, stops or replaces a controller": /^(?:serve|lab|store) |^demo$/,
   "needs what an omitted command has set up": /^(?:alarm test|manager test|token remove|host update (?:continue|show))/,
-  "takes many minutes": /^host update run --pause/,
+  "takes many minutes": /^host (?:update run --pause|reboot )/,
+  "needs real hosts": /^drill\b/,
   "needs a cluster with spare hosts": /^host test-wake/,
 };
 
