@@ -304,7 +304,8 @@ describe("the stored disks of a VM", () => {
   test("contain the identity of every image in their backing chain", async () => {
     const { definitions, disks } = await reading({ backingChain: [base] });
     await definitions.round(snapshot, never);
-    const at = (inode: string) => ({ bootId: "a", place: { kind: "file", inode, mount: { share: "NFS nas:/vms" } } });
+    const bootId = expect.stringMatching(/^[\da-f]{36}$/) as string;
+    const at = (inode: string) => ({ bootId, place: { kind: "file", inode, mount: { share: "NFS nas:/vms" } } });
     expect(await disks()).toMatchObject([
       {
         target: "vda",
