@@ -40,8 +40,8 @@ export async function buildSystemPrograms(context: LabContext): Promise<void> {
  * Mounts host/emulator.sh over the emulator of hosts with Linux bridges. All releases use it, because source and target
  * of a migration need the same memory size, and one of them may need the wrapper.
  *
- * Also hides a /dev/kvm under which guests do not boot. libvirt would offer it, and the drill would use it. The cover is
- * read-only, because libvirt probes QEMU again and again while it can write to a /dev/kvm that QEMU cannot use.
+ * Also hides /dev/kvm, because guests do not boot with it here, and the drill would use it. The mount is read-only, so
+ * that libvirt sees no usable KVM.
  */
 export async function wrapEmulator(context: LabContext, host: HostPlan, { domainType }: Emulator): Promise<void> {
   if (host.system === undefined || host.bridge !== undefined || domainType === "kvm") return;

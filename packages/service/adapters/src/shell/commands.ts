@@ -27,8 +27,8 @@ export const isAbsent = (stderr: string): boolean =>
 
 export const bootIdCommand: readonly string[] = ["cat", "/proc/sys/kernel/random/boot_id"];
 
-/** Other text is no boot ID: two hosts with the same greeting would count as one kernel. */
-export const bootIdIn = (stdout: string): string | undefined => /^[\da-f-]{36}$/m.exec(stdout)?.[0];
+/** Ignores the output of login scripts. Otherwise two hosts with the same greeting would count as one kernel. */
+export const bootIdIn = (stdout: string): string | undefined => stdout.match(/^[\da-f][\da-f-]{35}$/gm)?.at(-1);
 
 /**
  * Limits the time of a capture. SIGINT makes tcpdump print its results. BusyBox supports only the short option, GNU

@@ -30,7 +30,6 @@ export async function identifyFiles(
       shell.run(bootIdCommand, { timeoutMs: sharedLimits.shellMs, signal }),
       ...paths.map(async (path) => await placeOf(shell, path, signal)),
     ]);
-    // A login script may print lines before the ID.
     const bootId = boot.status === 0 ? bootIdIn(boot.stdout) : undefined;
     return places.map((place) => ({ bootId, place }));
   } catch (error) {

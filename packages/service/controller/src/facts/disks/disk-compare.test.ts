@@ -40,7 +40,7 @@ describe("an image with the same path on two hosts", () => {
 
   it("is not the same file because both hosts answer with a greeting instead of their boot ID", async () => {
     const refuses = ([program]: readonly string[]): ShellResult | undefined =>
-      program === "cat" ? { status: 0, stdout: "Welcome!\n", stderr: "" } : undefined;
+      program === "cat" ? { status: 0, stdout: `${"-".repeat(36)}\nWelcome!\n`, stderr: "" } : undefined;
     const own = (bootId: string): DiskHost => host(bootId, ext4(store("disk")), { refuses });
     expect(await kindOf(own("a"), own("b"))).toBe("unknown");
   });
