@@ -30,8 +30,11 @@ import {
 const isRoot = process.getuid?.() === 0;
 const name = `f${process.pid}`;
 const vm = "vm1";
-/** Slow enough that the fault occurs before the copy ends. */
-const slowRate = ["--rate", "20M"];
+/**
+ * Slower than the guest writes, so the fault occurs before the copy ends. The automatic mode refuses this rate on fast
+ * processors, where the guest is so idle that throttling hardly slows it down.
+ */
+const slowRate = ["--rate", "20M", "--mode", "precopy"];
 /** Output of virsh for VIR_DOMAIN_PAUSED_MIGRATION. */
 const pausedForTheSwitch = "paused (migrating)";
 const copyIsUnderWay = /round [1-9]/;

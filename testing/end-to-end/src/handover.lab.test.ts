@@ -75,7 +75,9 @@ function withoutShells(): readonly string[] {
 /** Starts a slow migration, and waits until its frame handover is set up. */
 async function slowMove(target: string): Promise<RunningCommand> {
   const place = [...withoutShells(), "--state", state];
-  const command = new RunningCommand(["migrate", "vm1", "--to", target, ...place, "--json", "--rate", "20M"]);
+  // The automatic mode may refuse a rate that is so far below the guest's writes.
+  const endless = ["--rate", "20M", "--mode", "precopy"];
+  const command = new RunningCommand(["migrate", "vm1", "--to", target, ...place, "--json", ...endless]);
   await expect.poll(async () => (await leftovers()).length, { timeout: 60_000 }).toBeGreaterThanOrEqual(2);
   return command;
 }
