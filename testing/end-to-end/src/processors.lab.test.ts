@@ -67,7 +67,9 @@ describe.runIf(process.getuid?.() === 0).each(releases)("KVM guests on %s", { ti
       common: { model: expect.any(String) },
       unchecked: [],
     });
-    start(baseline.common?.xml ?? "");
+    const [printed = ""] = /<cpu .*<\/cpu>/s.exec((await hosts.runs("host", "baseline")).stdout) ?? [];
+    expect(printed).toBe(baseline.common?.xml);
+    start(printed);
     expect(await migrate()).toMatchObject({ outcome: "completed" });
   });
 
@@ -77,8 +79,8 @@ describe.runIf(process.getuid?.() === 0).each(releases)("KVM guests on %s", { ti
     const guests = { arch: "x86_64", accelerator: "kvm", emulator: "" };
     try {
       const own = await host.processor?.(guests, signal);
-      expect(own?.features).toEqual(expect.arrayContaining(["sse2", "pni"]));
-      const older = { model: "older", features: own?.features.filter((feature) => feature !== "pni") ?? [] };
+      expect(own?.features).toEqual(expect.arrayContaining(["sse2", "pse36"]));
+      const older = { model: "older", features: own?.features.filter((feature) => feature !== "pse36") ?? [] };
       start((await host.commonCpu?.(guests, [older], signal))?.xml ?? "");
     } finally {
       await world.close();
@@ -87,7 +89,7 @@ describe.runIf(process.getuid?.() === 0).each(releases)("KVM guests on %s", { ti
       hosts
         .on("kvm1", `virsh qemu-monitor-command guest --hmp 'qom-get /machine/unattached/device[0] ${feature}'`)
         .stdout.trim();
-    expect(["sse2", "pni"].map(has)).toEqual(["true", "false"]);
+    expect(["sse2", "pse36"].map(has)).toEqual(["true", "false"]);
   });
 
   test("an untouched guest of 64 GiB teaches the next prediction no rate", async () => {

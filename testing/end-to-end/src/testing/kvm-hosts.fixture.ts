@@ -9,6 +9,7 @@ import { labDown, labMachineCommand, labUp, openLab } from "@trunkline/lab";
 import type { Inventory } from "@trunkline/model";
 import { parse } from "yaml";
 import { RunningCommand } from "./command.fixture.ts";
+import type { Ended } from "./command.fixture.ts";
 import { completeHostsMs } from "./complete-hosts.fixture.ts";
 import { linuxHosts, releaseLab } from "./release-lab.fixture.ts";
 
@@ -30,9 +31,9 @@ export class KvmHosts {
     }
     const topology = join(folder, "empty.yaml");
     writeFileSync(topology, JSON.stringify({ ...(parse(readFileSync(linuxHosts, "utf8")) as object), vms: [] }));
-    await releaseLab({ name, topology, folder, hosts: { release } });
+    const { plan } = await releaseLab({ name, topology, folder, hosts: { release } });
     // If the lab emulates its guests, it changes their memory size and hides KVM. These guests need not boot.
-    for (const host of this.names) this.on(host, "umount /usr/bin/qemu-system-x86_64 /dev/kvm");
+    for (const { node } of plan.hosts) this.on(node.name, "umount /usr/bin/qemu-system-x86_64 /dev/kvm");
   }
 
   async down(): Promise<void> {
@@ -52,9 +53,13 @@ export class KvmHosts {
   }
 
   async json(...words: readonly string[]): Promise<unknown> {
+    return (await this.runs(...words, "--json")).json;
+  }
+
+  async runs(...words: readonly string[]): Promise<Ended> {
     const [lab, through] = hasKvm ? [["--lab", this.#lab], []] : [[], labMachineCommand(this.#lab, "adm")];
-    const line = [...words, "--json", ...lab, "--state", this.#state];
-    return (await new RunningCommand(line, {}, through, completeHostsMs).ended).json;
+    const line = [...words, ...lab, "--state", this.#state];
+    return await new RunningCommand(line, {}, through, completeHostsMs).ended;
   }
 
   /** Has at least kvm1, which the process of the test reaches with it. */

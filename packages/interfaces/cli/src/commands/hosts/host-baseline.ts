@@ -38,7 +38,7 @@ function textOf({ groups, common, whyNone = "", tiedVms, unchecked }: CpuBaselin
   return [
     common === undefined ? `no common CPU model: ${whyNone}` : `common CPU model: ${common.model}`,
     ...ofGroups,
-    ...(common === undefined ? [] : ["", common.xml, ""]),
+    ...(common === undefined ? [] : ["", common.xml.split("\n"), ""]),
     ...ofVms,
     ...unchecked.map(({ name, why }) => `${name} was not checked: ${why}`),
     ...(tiedVms.length + unchecked.length === 0 ? ["no running VM is tied to a host by its CPU"] : []),
