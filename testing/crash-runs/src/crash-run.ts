@@ -50,6 +50,9 @@ export interface FixedCase {
 
 export type InjectedFault = "none" | "finish-answer-lost" | "perform-refused" | "called-off" | "source-daemon-dies";
 
+/** Without a budget of its own, a host gets more slots while its guests are quiet. */
+const moveBudget = { in: 2, out: 2 } as const;
+
 export async function crashRun(seed: number, fixedCase?: FixedCase): Promise<CrashRun> {
   const run = new Run(seed, fixedCase);
   return await run.toEnd();
@@ -78,7 +81,7 @@ class Run {
     const spec =
       fixedCase === undefined ? withOtherBridge(seed, withSpecialVms(seed, scenario(seed))) : fixedCluster(fixedCase);
     // The sources of odd seeds have no guard.
-    const hosts = spec.hosts.map((host) => ({ ...host, hasPython: seed % 2 === 0 }));
+    const hosts = spec.hosts.map((host) => ({ ...host, moveBudget, hasPython: seed % 2 === 0 }));
     this.#cluster = new SimulatedCluster({ ...spec, hosts, seed, clock: this.#clock });
     this.#killPoints = fixedCase?.killPoints ?? drawKillPoints(this.#random);
     if (fixedCase === undefined) {
@@ -229,13 +232,20 @@ class Run {
     await this.#clock.sleep(Math.max(0, this.#faultsEndMs - this.#clock.nowMs()), never);
     for (const host of this.#cluster.hosts) if (host.daemon !== "up") this.#cluster.startDaemon(host.name);
     const untilMs = this.#clock.nowMs() + limits.simulatedSettleMs;
-    while (!(await isAllFinished(store)) || (await this.#isCarrying(store))) {
+    while (!(await isAllFinished(store)) || (await this.#isCarrying(store)) || this.#hasTransfer()) {
       if (this.#clock.nowMs() > untilMs) break;
       await this.#clock.sleep(limits.simulatedAskMs, never);
     }
     await service.cluster.refresh(never);
     this.#judgeDefinitions();
     await this.#judge(store);
+  }
+
+  /** A target that answers again needs a moment to end the incoming copy of a failed migration. */
+  #hasTransfer(): boolean {
+    return this.#cluster.hosts.some(({ copies }) =>
+      [...copies.values()].some(({ transfer }) => transfer !== undefined),
+    );
   }
 
   async #isCarrying({ journal }: OpenStore): Promise<boolean> {
@@ -289,7 +299,7 @@ class Run {
         this.#run.violate("defined-once", `${name} is off, and is defined on ${defined.join(" and ") || "no host"}`);
     }
     for (const [host, peak] of Object.entries(this.#cluster.peaks()))
-      if (peak.in > 2 || peak.out > 2)
+      if (peak.in > moveBudget.in || peak.out > moveBudget.out)
         this.#run.violate("budget", `${host} had ${peak.in} incoming and ${peak.out} outgoing moves at once`);
     for (const [vm, begins] of this.#begins) {
       const asked = (await journal.listMoves(limits.simulatedMoves)).filter((move) => move.request.vm === vm).length;

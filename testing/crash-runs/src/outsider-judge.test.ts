@@ -95,6 +95,21 @@ describe("unnoticed", () => {
     expect(laws).toEqual(expected);
   });
 
+  it("a second writer that replaces another one has its own minute", async () => {
+    const { outsider, pass, list, laws } = await siteOf();
+    const [first, second] = ["copy1", "copy2"].map((name) => outsider.defineCopy("vm1", "h2", name).id);
+    outsider.start(first ?? "", "h2");
+    await pass(50);
+    outsider.destroy(first ?? "", "h2");
+    outsider.start(second ?? "", "h2");
+    await pass(50);
+    list();
+    expect(laws).toEqual([]);
+    await pass(20);
+    list();
+    expect(laws).toContain("unnoticed");
+  });
+
   it("the shutdown of a host in maintenance needs no alarm", async () => {
     const { outsider, judge, pass, list, laws } = await siteOf();
     judge.fates.maintenance.add("h1");
@@ -198,17 +213,24 @@ describe("started", () => {
   });
 });
 
-it("the fourth restart of a killed VM in an hour is a loop", async () => {
-  const { outsider, pass, trunklineStarts, laws } = await siteOf();
-  const counts = [];
-  for (let kills = 0; kills < 4; kills += 1) {
-    outsider.killQemu("vm1", "h1");
-    await pass(10);
-    trunklineStarts("h1");
-    counts.push(laws.length);
-  }
-  expect([counts, laws]).toEqual([[0, 0, 0, 1], ["restart-loop"]]);
-});
+it.each([
+  [true, [0, 0, 0, 1], ["restart-loop"]],
+  [false, [0, 0, 0, 0], []],
+])(
+  "the fourth restart of a killed VM in an hour is a loop if a controller saw the VM run: %s",
+  async (isSeen, ...expected) => {
+    const { outsider, look, pass, trunklineStarts, laws } = await siteOf();
+    const counts = [];
+    for (let kills = 0; kills < 4; kills += 1) {
+      outsider.killQemu("vm1", "h1");
+      await pass(10);
+      trunklineStarts("h1");
+      if (isSeen) await look();
+      counts.push(laws.length);
+    }
+    expect([counts, laws]).toEqual(expected);
+  },
+);
 
 it.each([
   [["h1"], []],

@@ -57,7 +57,8 @@ export class OutsiderJudge {
   /** The last time at which each host was unreachable, or had just booted. */
   readonly #silentMs = new Map<string, number>();
   readonly #reported = new Set<string>();
-  readonly #doubledSinceMs = new Map<VmId, number>();
+  /** Since when each guest has a rival. */
+  #rivalledSinceMs = new Map<Copy["memory"]["start"], number>();
   /** VMs that were doubled, or were started while a controller could not know the state of another host. */
   readonly #suspects = new Set<VmId>();
   /** The last time at which each VM was down, or may have looked so. */
@@ -114,9 +115,10 @@ export class OutsiderJudge {
     const copies = this.fates.copies().filter(hasGuest);
     // No controller can know whether a copy on an unreachable host is still active.
     const doubled = copies.filter((copy) => isSeenActive(copy) && this.fates.rivalsOf(copy).some(isSeenActive));
+    this.#rivalledSinceMs = new Map(
+      doubled.map(({ memory: { start } }) => [start, this.#rivalledSinceMs.get(start) ?? nowMs]),
+    );
     for (const { id } of this.#cluster.vms) {
-      if (!doubled.some(({ vm }) => vm.id === id)) this.#doubledSinceMs.delete(id);
-      else if (!this.#doubledSinceMs.has(id)) this.#doubledSinceMs.set(id, nowMs);
       const stop = this.fates.stopOf(id);
       const isHidden = copies.some((copy) => copy.vm.id === id && !isSeenActive(copy));
       if (isHidden || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
@@ -135,7 +137,7 @@ export class OutsiderJudge {
     for (const { id, name } of this.#cluster.vms) {
       const isNamed = alarms.some((alarm) => alarm.severity === "critical" && this.#vmsOf(alarm).includes(id));
       const stop = this.fates.stopOf(id);
-      const problem = isDue(this.#doubledSinceMs.get(id))
+      const problem = isDue(this.#doubledSinceMs(id))
         ? "doubled"
         : isDue(this.fates.unplannedSinceMs(id)) && `down (${stop?.cause} on ${stop?.copy.host.name})`;
       if (problem !== false && !isNamed) this.#violate("unnoticed", `${name} is ${problem}, without a critical alarm`);
@@ -176,6 +178,15 @@ export class OutsiderJudge {
       if (isDue && this.fates.stopOf(vm.id) === stop && this.fates.wasSeenRunning(stop) && !this.tampered.has(vm.id))
         this.#violate("not-home", `${vm.name} does not run after a quick reboot of ${host.name}`);
     }
+  }
+
+  /** Returns since when the VM's oldest pair of rivals exists. A rival that replaces another one is a new case. */
+  #doubledSinceMs(id: VmId): number {
+    const sinceMs = ({ memory }: Copy): number => this.#rivalledSinceMs.get(memory.start) ?? Infinity;
+    const own = this.fates.copies().filter(({ vm }) => vm.id === id);
+    return Math.min(
+      ...own.flatMap((copy) => this.fates.rivalsOf(copy).map((rival) => Math.max(sinceMs(copy), sinceMs(rival)))),
+    );
   }
 
   /** @returns true if the ledger need not judge the start. */
@@ -223,7 +234,10 @@ export class OutsiderJudge {
     if ((stop === undefined || isKnownAsPlanned(stop, limits.stopBeforeHostMs)) && !isAutostart)
       this.#violate("started", `automation starts ${vm.name} on ${host.name}, which was not meant to run`);
     if (stop === undefined) return;
-    if (stop.cause === "killed") {
+    // A controller cannot tell a start that nobody has seen from one that was never sent, so it repeats that start.
+    const isRepeated =
+      this.#ownStarts.has(stop.copy.memory.start) && !this.fates.wasSeenRunning(stop) && !stop.hasEvent;
+    if (stop.cause === "killed" && !isRepeated) {
       const earlier = (this.#restartsMs.get(vm.id) ?? []).filter((atMs) => atMs > nowMs - limits.restartWindowMs);
       // The boot of a host starts its VMs with autostart, however they have stopped.
       if (!isAutostart) this.#restartsMs.set(vm.id, [...earlier, nowMs]);

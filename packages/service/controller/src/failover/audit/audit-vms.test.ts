@@ -33,10 +33,10 @@ test("names the first of two copies only if the other one has not arrived by a m
   expect([firstHostWith("booted"), firstHostWith("migrated")]).toEqual(["h1", undefined]);
 });
 
-test("a guest that shuts down on a host which has just returned was not lost with it", () => {
+test("a guest that shuts down or is saved on a host which has just returned was not lost with it", () => {
   const record = { host: "h1", power: "shutoff", stop: { cause: "orderly", host: "h1", at: at(0) } };
   const downWith = (reason: string): number => audit(record, snapshotOf(0, `h1 shutoff ${reason}`), ["h1"]).down.length;
-  expect([downWith("shutdown"), downWith("other")]).toEqual([0, 1]);
+  expect(["shutdown", "saved", "other"].map(downWith)).toEqual([0, 0, 1]);
 });
 
 test("a first copy that shuts down beside a paused one is lost only if its host follows soon", () => {

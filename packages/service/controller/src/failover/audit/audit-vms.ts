@@ -120,7 +120,7 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
     // A boot erases libvirt's reason.
     const isShutDown = (copy: VmObservation): boolean =>
-      copy.id === vm && copy.host === host && copy.reason === "shutdown";
+      copy.id === vm && copy.host === host && (copy.reason === "shutdown" || copy.reason === "saved");
     const isBack = reach.kind === "up" && returning.has(host) && !moving.has(vm);
     const isAwaited = waiting.has(vm) || (isBack && !snapshot.vms.some(isShutDown));
     if (secondCopy?.stoppedAt !== undefined && reach.kind === "up" && !returning.has(host)) return [];
