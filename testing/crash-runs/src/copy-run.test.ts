@@ -38,6 +38,16 @@ describe("a stopped VM with two local disks", () => {
     expect([violations, outcomes]).toEqual([[], { "copy completed of a stopped VM": 1, "leftover removed": 2 }]);
   });
 
+  it("leaves no unlisted copy if the controller is killed while it cleans up after a failed move", async () => {
+    const killPoints = [
+      { kind: "time", afterMs: 2_000 },
+      { kind: "call", name: "remove-volume", when: "before", number: 1 },
+    ] as const;
+    const { violations, hits, outcomes } = await diskRun(1, { ...quiet, killPoints });
+    expect([violations, outcomes]).toEqual([[], { "copy failed of a stopped VM": 1 }]);
+    expect(hits).toContain("before remove-volume");
+  });
+
   it.each(["visited", "written"] as const)(
     "keeps its data if it is %s at any time of its move",
     async (kind) => {

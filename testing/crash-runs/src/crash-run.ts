@@ -232,20 +232,13 @@ class Run {
     await this.#clock.sleep(Math.max(0, this.#faultsEndMs - this.#clock.nowMs()), never);
     for (const host of this.#cluster.hosts) if (host.daemon !== "up") this.#cluster.startDaemon(host.name);
     const untilMs = this.#clock.nowMs() + limits.simulatedSettleMs;
-    while (!(await isAllFinished(store)) || (await this.#isCarrying(store)) || this.#hasTransfer()) {
+    while (!(await isAllFinished(store)) || (await this.#isCarrying(store)) || this.#cluster.hasTransfer()) {
       if (this.#clock.nowMs() > untilMs) break;
       await this.#clock.sleep(limits.simulatedAskMs, never);
     }
     await service.cluster.refresh(never);
     this.#judgeDefinitions();
     await this.#judge(store);
-  }
-
-  /** A target that answers again needs a moment to end the incoming copy of a failed migration. */
-  #hasTransfer(): boolean {
-    return this.#cluster.hosts.some(({ copies }) =>
-      [...copies.values()].some(({ transfer }) => transfer !== undefined),
-    );
   }
 
   async #isCarrying({ journal }: OpenStore): Promise<boolean> {

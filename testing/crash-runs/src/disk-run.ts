@@ -336,6 +336,7 @@ class Run {
     return (
       this.#plannedMoves.length + open.length + (await journal.unfinished()).length > 0 ||
       this.#clock.nowMs() <= this.#lastRequestMs ||
+      this.#cluster.hasTransfer() ||
       down.some(({ name }) => !doubtful.has(name))
     );
   }

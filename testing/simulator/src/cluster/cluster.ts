@@ -411,6 +411,11 @@ export class SimulatedCluster {
     });
   }
 
+  /** Also true while a target that answers again has not yet ended the incoming copy of a failed migration. */
+  hasTransfer(): boolean {
+    return this.hosts.some(({ copies }) => [...copies.values()].some(({ transfer }) => transfer !== undefined));
+  }
+
   historyOf(vm: string): readonly string[] {
     return this.#shared.ledger.historyOf(this.vm(vm).id);
   }

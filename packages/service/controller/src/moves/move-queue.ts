@@ -21,7 +21,7 @@ import { admit, isQuietVm } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
 import { replaceLeftover } from "../disks/leftovers.ts";
-import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
+import { noteLeftover } from "../disks/note-leftover.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy, JudgedMove } from "./judged-move.ts";
@@ -34,6 +34,7 @@ import type { RunningBatches } from "../state/running-batches.ts";
 import type { RunningMove, UnfinishedMoves, WaitingMove } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { OtherWork } from "../state/other-work.ts";
+import { cleanUpDisks } from "./copy/clean-up-disks.ts";
 import type { RateLimiter } from "./copy/rate-limiter.ts";
 import { LeftDescriptions } from "./left-descriptions.ts";
 import { SettleController } from "./settle-controller.ts";
@@ -125,10 +126,15 @@ export class MoveQueue {
   };
 
   async load(as: "service" | "command"): Promise<void> {
-    const { journal } = this.#options.store;
+    const { world, store } = this.#options;
+    const { journal } = store;
+    // The report is written last, so the files of these moves may not have been handled.
     for (const { request, state } of await journal.unreported()) {
-      if (state.phase === "completed") for (const file of filesLeftBy(request)) await this.#fileLeft(file);
-      await journal.addReport(request.id, reportOf({ request, checks: [], predicted: null, state }));
+      const after =
+        state.phase === "completed" || this.#isKnown(request)
+          ? await cleanUpDisks(world, journal, request, { state, volumes: new Map() }, this.#fileLeft)
+          : [];
+      await journal.addReport(request.id, reportOf({ request, checks: [], predicted: null, state, after }));
     }
     for (const move of await journal.unfinished()) {
       if (!this.#isOurs(move, as)) continue;
@@ -173,14 +179,16 @@ export class MoveQueue {
    * must not take over the service's queue.
    */
   #isOurs({ request, state }: JournalMove, as: "service" | "command"): boolean {
+    const isQueued = state.phase === "queued" && request.asked.outlivesProcess;
+    return this.#isKnown(request) && !isOver(state) && !(isQueued && as === "command");
+  }
+
+  #isKnown({ manager, sourceUri, targetUri }: MoveRequest): boolean {
     const { world } = this.#options;
     const uris = world.inventory.hosts.map((host) => host.uri);
-    const isKnown =
-      request.manager === undefined
-        ? uris.includes(request.sourceUri) && uris.includes(request.targetUri)
-        : world.managedClusters?.().some(({ added }) => added.name === request.manager?.name) === true;
-    const isQueued = state.phase === "queued" && request.asked.outlivesProcess;
-    return isKnown && !isOver(state) && !(isQueued && as === "command");
+    return manager === undefined
+      ? uris.includes(sourceUri) && uris.includes(targetUri)
+      : world.managedClusters?.().some(({ added }) => added.name === manager.name) === true;
   }
 
   /**
