@@ -143,6 +143,12 @@ describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHo
     ]);
   }
 
+  /** Shows whether the controller has reused an earlier reading of the switch, or has got the new one too late. */
+  async function readingSince(changedAt: string): Promise<string> {
+    const { stdout } = await withController.runs("switch", "list", "--json");
+    return `switch changed at ${changedAt}, last read at ${/"readAt": *"([^"]*)"/.exec(stdout)?.[1] ?? "no time"}`;
+  }
+
   /** Returns the differences between the dry run and reality. */
   async function mistakesIn(given: SeededConfiguration): Promise<readonly string[]> {
     const title = `seed ${given.seed}, configuration ${titleOf(given)}`;
@@ -150,6 +156,7 @@ describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHo
     const { vm, vlan } = designOf(given);
     const nic = twin.vm.nics.find((one) => one.vlan === vlan) as CompleteNic;
     await change(given, nic, "apply");
+    const changedAt = new Date().toISOString();
     try {
       if (given.hasController && given.isSwitchReadable) await sleep(switchReuseMs);
       const { checks } = await (given.hasController ? withController : withoutController).dryRun(vm, "kvm2");
@@ -159,7 +166,8 @@ describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHo
       const reasons = `${works ? "works" : "is cut off"}:\n${linesOf(checks.filter(isAboutNics))}\n`;
       const isAllowed = allowedVerdicts(given, works, standbyWorks).includes(verdict);
       const otherBlocks = linesOf(checks.filter((check) => !isAboutNics(check) && check.severity === "block"));
-      return [isAllowed ? "" : `${verdict}, but the VM ${reasons}`, otherBlocks]
+      const reading = isAllowed || !given.hasController ? "" : await readingSince(changedAt);
+      return [isAllowed ? "" : `${verdict}, but the VM ${reasons}${reading}`, otherBlocks]
         .filter((mistake) => mistake !== "")
         .map((mistake) => `${title}: ${mistake}`);
     } finally {
