@@ -234,7 +234,7 @@ export class OutsiderJudge {
     if ((stop === undefined || isKnownAsPlanned(stop, limits.stopBeforeHostMs)) && !isAutostart)
       this.#violate("started", `automation starts ${vm.name} on ${host.name}, which was not meant to run`);
     if (stop === undefined) return;
-    // A controller cannot tell a start that nobody has seen from one that was never sent, so it repeats that start.
+    // If no controller saw the last start succeed, the next one repeats it. That counts as the same restart.
     const isRepeated =
       this.#ownStarts.has(stop.copy.memory.start) && !this.fates.wasSeenRunning(stop) && !stop.hasEvent;
     if (stop.cause === "killed" && !isRepeated) {

@@ -12,7 +12,6 @@
  * Configurations that once failed run first, then new ones for TRUNKLINE_MINUTES. TRUNKLINE_SEED=7 draws others, and
  * TRUNKLINE_CONFIGURATIONS=3,40 runs only those of this seed with these numbers.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { addressOf } from "@trunkline/lab";
 import type { CompleteNic } from "@trunkline/lab";
 import type { CheckResult } from "@trunkline/model";
@@ -38,8 +37,6 @@ import {
 import type { Configuration } from "./testing/vlan-configurations.fixture.ts";
 
 const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",");
-/** A controller reuses a reading of a switch for two seconds after its end, and one may be under way. */
-const switchReuseMs = 5_000;
 
 type SeededConfiguration = Configuration & { readonly seed: number };
 
@@ -158,7 +155,6 @@ describe.runIf(process.getuid?.() === 0)("the VLAN check", { timeout: completeHo
     await change(given, nic, "apply");
     const changedAt = new Date().toISOString();
     try {
-      if (given.hasController && given.isSwitchReadable) await sleep(switchReuseMs);
       const { checks } = await (given.hasController ? withController : withoutController).dryRun(vm, "kvm2");
       const [works, standbyWorks] = await tryTwin(given, nic);
       const verdict = verdictOf(checks);
