@@ -10,8 +10,11 @@ import type { SwitchStatus } from "@trunkline/model";
 export interface PhysicalSwitch {
   readonly name: string;
   status(signal: AbortSignal): Promise<SwitchStatus>;
-  /** Reads the ports again unless they were just read. Returns without the answer if the switch is slow. */
-  refresh?(signal: AbortSignal): Promise<void>;
+  /**
+   * Returns a reading of the ports that began after the request. If the switch is too slow for that, returns its last
+   * reading with the state `silent`.
+   */
+  refresh?(signal: AbortSignal): Promise<SwitchStatus>;
   /**
    * Returns the port behind which the switch has learned the address. For a LAG, also its members. Empty if the address
    * is unknown.

@@ -49,9 +49,9 @@ import { machineIdOf } from "./system/machine-id.ts";
 import { systemRandom } from "./system/system-random.ts";
 import { noShell } from "@trunkline/ports";
 
-export function realWorld(declared: Inventory, stateFolder?: string): World {
+export function realWorld(declared: Inventory, stateFolder?: string, { isCommand = false } = {}): World {
   const accounts = stateFolder === undefined ? undefined : new PowerAccounts(stateFolder);
-  const physical = stateFolder === undefined ? undefined : physicalSwitches(stateFolder, systemClock);
+  const physical = stateFolder === undefined ? undefined : physicalSwitches(stateFolder, systemClock, { isCommand });
   let inventory = declared;
   const readFabricFile = declared.fabric === undefined ? undefined : fabricFile(declared.fabric);
   const ssh = new SshConnections();

@@ -50,7 +50,7 @@ export async function embedService(
     systemClock,
     systemRandom,
   );
-  const world = realWorld(inventory, stateFolder(options));
+  const world = realWorld(inventory, stateFolder(options), { isCommand: true });
   const config = await closingOnError(opened, async () => await commandConfig(opened));
   let isStarting = true;
   const parts = { world, store: acts ? opened : withoutWrites(opened), config };

@@ -7,13 +7,13 @@ import { sshShellOf, switchReader } from "./switch-reader.ts";
 import { SwitchRegistry, loginText } from "./switch-registry.ts";
 import type { StoredSwitch } from "./switch-registry.ts";
 import { WatchedSwitch } from "./watched-switch.ts";
-import type { MacsRead, WatchedReader } from "./watched-switch.ts";
+import type { MacsRead, WatchedReader, WatchOptions } from "./watched-switch.ts";
 
 const limits = {
   /** Interval for detecting switches added by a command. */
   switchRegistryPollMs: 5_000,
-  /** Maximum time that a query waits for a switch's first reading. */
-  firstReadingMs: 8_000,
+  /** Maximum time that a query waits for a switch's first reading, or for a new one. */
+  readingMs: 8_000,
   /** Maximum MAC table requests per second, for all switches together. Each needs about 0.1 ms of processor time. */
   snmpMacQuestions: 2_000,
   /**
@@ -29,9 +29,17 @@ export interface PhysicalSwitches {
   readonly close: () => void;
 }
 
-/** @param wholeWithinMs timeout for one complete reading of each switch. Without it, the switches are polled. */
-export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinMs?: number): PhysicalSwitches {
-  const options = { clock, timeoutMs: wholeWithinMs ?? limits.firstReadingMs, isWhole: wholeWithinMs !== undefined };
+export interface SwitchUse extends Pick<WatchOptions, "isCommand"> {
+  /** Timeout for one complete reading of each switch. Without it, the switches are polled. */
+  readonly wholeWithinMs?: number;
+}
+
+export function physicalSwitches(
+  stateFolder: string,
+  clock: Clock,
+  { wholeWithinMs, ...use }: SwitchUse = {},
+): PhysicalSwitches {
+  const options = { ...use, clock, timeoutMs: wholeWithinMs ?? limits.readingMs, isWhole: wholeWithinMs !== undefined };
   const pace = new Pace(limits.snmpMacQuestions);
   const tables = new Slots(limits.macTablesAtOnce);
   const macsInTurn: MacsInTurn = async (read, signal) => {

@@ -42,21 +42,66 @@ describe("a watched switch", () => {
     device.close();
   });
 
-  it("reads its ports again on request, once for several requests, and not right after a reading", async () => {
-    let [nowMs, readings] = [0, 0];
-    const reader = {
-      readPorts: async () => await Promise.resolve({ ...answer, name: `reading ${(readings += 1)}` }),
-      readMacs: neverAnswers,
-    } as unknown as WatchedReader;
-    const device = new WatchedSwitch(place, reader, {
-      clock: { ...systemClock, nowMs: () => nowMs },
-      timeoutMs: 60_000,
-    });
+  /** Each reading has its number as its name, and ends when `wait` resolves. */
+  const numbered = (wait: (reading: number) => Promise<void> | undefined = () => undefined): WatchedReader => {
+    let readings = 0;
+    const readPorts = async (): Promise<SwitchAnswer> => {
+      const name = `reading ${(readings += 1)}`;
+      await wait(readings);
+      return { ...answer, name };
+    };
+    return { readPorts, readMacs: neverAnswers } as unknown as WatchedReader;
+  };
+  const refreshed = async (device: WatchedSwitch): Promise<string | undefined> =>
+    (await device.refresh(signal)).answer?.name;
+
+  it("reads its ports again on request, once for several requests, and also right after a reading", async () => {
+    const device = watchedSwitch(numbered(), 60_000);
     await device.status(signal);
-    await device.refresh(signal);
+    expect(await Promise.all([refreshed(device), refreshed(device)])).toEqual(["reading 2", "reading 2"]);
+    expect(await refreshed(device)).toBe("reading 3");
+    device.close();
+  });
+
+  it("does not answer a request with a reading that began before it", async () => {
+    const ends = new Map<number, () => void>();
+    const held = async (reading: number): Promise<void> => await new Promise((resolve) => ends.set(reading, resolve));
+    const device = watchedSwitch(
+      numbered((reading) => (reading === 2 ? held(reading) : undefined)),
+      60_000,
+    );
+    await device.status(signal);
+    const early = refreshed(device);
+    await expect.poll(() => ends.size).toBe(1);
+    const late = [refreshed(device), refreshed(device)];
+    ends.get(2)?.();
+    expect(await Promise.all([early, ...late])).toEqual(["reading 2", "reading 3", "reading 3"]);
+    device.close();
+  });
+
+  it("reuses the first reading of a command for a moment", async () => {
+    let nowMs = 1;
+    const clock = { ...systemClock, nowMs: () => nowMs };
+    const device = new WatchedSwitch(place, numbered(), { clock, timeoutMs: 60_000, isCommand: true });
+    await device.status(signal);
+    expect(await refreshed(device)).toBe("reading 1");
     nowMs += 10_000;
-    await Promise.all([device.refresh(signal), device.refresh(signal)]);
-    expect((await device.status(signal)).answer?.name).toBe("reading 2");
+    expect([await refreshed(device), await refreshed(device)]).toEqual(["reading 2", "reading 3"]);
+    device.close();
+  });
+
+  it("is silent only for the request whose reading takes too long", async () => {
+    const device = watchedSwitch(
+      numbered((reading) => (reading === 1 ? undefined : neverAnswers())),
+      20,
+    );
+    await device.status(signal);
+    expect(await device.refresh(signal)).toMatchObject({
+      state: "silent",
+      why: "a new reading takes more than 0.02 s",
+      answer: { name: "reading 1" },
+    });
+    expect(await device.status(signal)).toMatchObject({ state: "answers", why: null });
     device.close();
   });
 

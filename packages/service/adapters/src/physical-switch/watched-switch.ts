@@ -13,13 +13,18 @@ import type {
   SwitchStatus,
 } from "@trunkline/model";
 import type { Clock, PhysicalSwitch, SwitchReader, Counted } from "@trunkline/ports";
-import { loadsBetween } from "@trunkline/ports";
+import { loadsBetween, unlessAborted } from "@trunkline/ports";
 import { adapterLimits } from "../limits.ts";
 
 const limits = {
   switchPauseMs: 50_000,
-  /** Minimum pause before an extra reading, so that a batch of moves does not keep the switch's processor busy. */
+  /**
+   * Longest pause between two extra readings. It lasts as long as the earlier one took, so that a batch of moves does
+   * not keep the switch's processor busy.
+   */
   refreshPauseMs: 2_000,
+  /** Time after its end in which the first reading of a command counts as current. */
+  firstReadingCountsMs: 2_000,
 } as const;
 
 export interface MacsRead {
@@ -54,6 +59,8 @@ export interface WatchOptions {
   readonly clock: Clock;
   readonly timeoutMs: number;
   readonly isWhole?: boolean;
+  /** The process serves one command, so even its first reading began after the request. */
+  readonly isCommand?: boolean;
 }
 
 export class WatchedSwitch implements PhysicalSwitch {
@@ -67,13 +74,16 @@ export class WatchedSwitch implements PhysicalSwitch {
   #counted: Counted | undefined;
   #macs = unreadMacs;
   #reading: Promise<void> | undefined;
-  #readAtMs = 0;
+  /** The extra reading that callers wait for, until any reading begins. */
+  #next: Promise<void> | undefined;
+  #pauseEndMs = 0;
+  #currentUntilMs = 0;
   readonly #isWhole: boolean;
 
   constructor(
     place: Pick<SwitchStatus, "name" | "address" | "port" | "login">,
     reader: WatchedReader,
-    { clock, timeoutMs, isWhole = false }: WatchOptions,
+    { clock, timeoutMs, isWhole = false, isCommand = false }: WatchOptions,
   ) {
     this.name = place.name;
     this.#reader = reader;
@@ -89,7 +99,7 @@ export class WatchedSwitch implements PhysicalSwitch {
       answer: null,
       loads: [],
     };
-    this.#first = isWhole ? this.#read(async (signal) => await reader.read(signal)) : this.#readPorts();
+    this.#first = isWhole ? this.#read(async (signal) => await reader.read(signal)) : this.#readFirst(isCommand);
     if (!isWhole) void this.#watch();
   }
 
@@ -100,11 +110,17 @@ export class WatchedSwitch implements PhysicalSwitch {
     return this.#status;
   }
 
-  async refresh(signal: AbortSignal): Promise<void> {
-    const isRecent = this.#clock.nowMs() - this.#readAtMs < limits.refreshPauseMs;
-    if (this.#isWhole || isRecent || this.#status.state === "not-read-yet") return;
-    const reading = this.#readPorts(true);
-    await Promise.race([reading, sleep(this.#timeoutMs, undefined, { signal, ref: false }).catch(() => undefined)]);
+  async refresh(signal: AbortSignal): Promise<SwitchStatus> {
+    signal.throwIfAborted();
+    const isCurrent = this.#isWhole || this.#clock.nowMs() < this.#currentUntilMs;
+    if (isCurrent || this.#status.state === "not-read-yet") return this.#status;
+    this.#next ??= this.#readAgain();
+    const isInTime = await unlessAborted(
+      Promise.race([this.#next.then(() => true), sleep(this.#timeoutMs, false, { ref: false })]),
+      signal,
+    );
+    if (isInTime || this.#status.state !== "answers") return this.#status;
+    return { ...this.#status, state: "silent", why: `a new reading takes more than ${this.#timeoutMs / 1_000} s` };
   }
 
   async portsOf(mac: string, vlan: number, signal: AbortSignal): Promise<readonly string[]> {
@@ -139,13 +155,29 @@ export class WatchedSwitch implements PhysicalSwitch {
     }
   }
 
+  async #readFirst(isCommand: boolean): Promise<void> {
+    await this.#readPorts();
+    if (isCommand) this.#currentUntilMs = this.#clock.nowMs() + limits.firstReadingCountsMs;
+  }
+
+  /** A reading that is already running may have passed a port before its change. */
+  async #readAgain(): Promise<void> {
+    await this.#reading;
+    const pauseMs = this.#pauseEndMs - this.#clock.nowMs();
+    if (pauseMs > 0) await sleep(pauseMs);
+    await this.#readPorts(true);
+  }
+
   async #readPorts(isExtra = false): Promise<void> {
+    const beganMs = this.#clock.nowMs();
+    if (this.#reading === undefined) this.#next = undefined;
     this.#reading ??= this.#read(
       async (signal) => withMacs(await this.#reader.readPorts(signal), this.#macs),
       isExtra,
     ).finally(() => {
       this.#reading = undefined;
-      this.#readAtMs = this.#clock.nowMs();
+      const endedMs = this.#clock.nowMs();
+      if (isExtra) this.#pauseEndMs = endedMs + Math.min(endedMs - beganMs, limits.refreshPauseMs);
     });
     await this.#reading;
   }

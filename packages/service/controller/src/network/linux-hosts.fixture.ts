@@ -96,7 +96,7 @@ function shellOf(host: string, setup: Setup): HostShell {
   return { run };
 }
 
-function switchOf({ vlans: changed, macs = [], failing }: Setup): SwitchStatus {
+export function switchOf({ vlans: changed, macs = [], failing }: Setup): SwitchStatus {
   const usual = [1, 2].flatMap((n): readonly (readonly [string, PortForms])[] => [
     [`lag${n}`, { 10: "tagged", 110: "tagged", 200: "tagged" }],
     [`swp${n}2`, { 120: "tagged" }],
@@ -126,6 +126,7 @@ function switchOf({ vlans: changed, macs = [], failing }: Setup): SwitchStatus {
       untagged: portsWith(id, ["untagged", "native"]),
     })),
     macs,
+    counters: [],
     neighbours: cables.map(({ n, port }) => ({ localPort: port, chassis: "", system: `kvm${n}`, port: "" })),
   };
   const heard = cables.map(({ card }) => ({ ports: [`eth${card}`] }));
@@ -155,7 +156,7 @@ const vm = (name: string, bridgeName: string, ...vlans: readonly number[]): VmDe
 /** All VMs run on kvm1. */
 export async function fabricOf(setup: Setup, world = worldOf(setup), ofNics: Partial<VmNic> = {}): Promise<Fabric> {
   const { signal } = new AbortController();
-  const reading = await readFabric(world, signal);
+  const reading = await readFabric(world, signal, { freshAt: hosts });
   return fabricNow({
     document: undefined,
     inventory,

@@ -125,8 +125,8 @@ async function readPhysical(
   );
   return await Promise.all(
     devices.map(async (device) => {
-      if (near.has(device.name)) await device.refresh?.(signal);
-      return await device.status(signal);
+      const fresh = near.has(device.name) ? device.refresh?.(signal) : undefined;
+      return await (fresh ?? device.status(signal));
     }),
   );
 }

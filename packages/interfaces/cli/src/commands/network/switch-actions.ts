@@ -40,7 +40,7 @@ export async function list(options: GlobalOptions): Promise<void> {
 
 async function localSwitchStatuses(options: GlobalOptions): Promise<readonly SwitchStatus[]> {
   registryOf(options).list();
-  const switches = physicalSwitches(stateFolder(options), systemClock, limits.switchReadMs);
+  const switches = physicalSwitches(stateFolder(options), systemClock, { wholeWithinMs: limits.switchReadMs });
   try {
     return await Promise.all(switches.list().map(async (device) => await device.status(requestTimeout("long"))));
   } finally {
