@@ -12,7 +12,7 @@ import { TargetNetwork } from "./target-network.ts";
 test("frames test the guest's VLANs during the copy, but not during its last pass", async () => {
   const clock = new VirtualClock();
   const network = new VlanNetwork({ host: "card", ports: ["native"], hasTcpdump: true, login: "root" }, clock);
-  const packets = vi.fn(network.world.packets);
+  const packets = vi.fn<typeof network.world.packets>(network.world.packets);
   const world = {
     ...network.world,
     packets,
