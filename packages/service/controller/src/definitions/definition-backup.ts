@@ -201,45 +201,22 @@ export class DefinitionBackup {
     await this.#folders.round(upAmong(hosts), signal);
   }
 
+  /** Does the next round's work for a VM that has moved to another host since its definition was read. */
+  async catchUp(vm: VmId, snapshot: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
+    const entries = this.#entries;
+    const home = entries?.get(vm)?.host;
+    const isMoved = ({ id, host }: VmObservation): boolean => id === vm && host !== home;
+    if (entries === undefined || home === undefined || !snapshot.vms.some(isMoved)) return;
+    for (const copy of this.#findDue(snapshot, entries, this.#world.clock.timestamp()).filter(isMoved))
+      await this.#readInTurn(copy.host, [copy], signal);
+  }
+
   async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
     const up = upAmong(hosts);
     await this.#findSilentChanges({ hosts, vms }, "all", signal);
-    const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
-    // The definition of a copy that a broken migration has left paused on its source is never read again.
-    const usable = new Set(
-      vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])),
-    );
-    const areAllUp = hosts.every(({ name }) => up.has(name));
-    const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
-    const stopped = grouped(
-      vms.filter(({ power }) => power === "shutoff"),
-      ({ id }) => id,
-    );
-    this.#stopped = stopped;
-    for (const noted of [this.#outdated, this.#unreadCopies])
-      for (const copy of noted) if (!copies.has(copy)) noted.delete(copy);
-    for (const { id, host, power } of vms)
-      if (power !== "shutoff") this.#outdated.delete(`${id} ${host}`);
-      else if (active.has(id) && !this.#outdated.has(`${id} ${host}`)) {
-        this.#outdated.add(`${id} ${host}`);
-        // The next read records the images of this copy as outdated.
-        this.#read.delete(id);
-      }
-    const due = vms.filter(({ id, host, power, isLastSeen }) => {
-      if (isLastSeen || !up.has(host)) return false;
-      // A stopped copy replaces the record of another host only if it is provably newer: a silent or failed host may
-      // have had the newest one.
-      const failed = this.#lostWith(id);
-      const home = entries.get(id)?.host ?? failed ?? host;
-      const isLeft = stopped.get(id)?.length === 1 && !this.#outdated.has(`${id} ${host}`);
-      const isProven = areAllUp && !copies.has(`${id} ${home}`) && (failed === undefined ? isLeft : failed === host);
-      const isNewest = home === host || isProven;
-      const isElsewhere = (entries.get(id)?.host === host ? usable : active).has(id);
-      if (power === "shutoff" && (isElsewhere || !isNewest)) return false;
-      return this.#isDue(id, host, entries.get(id), now);
-    });
+    const due = this.#findDue({ hosts, vms }, entries, now);
     const read = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>
       await this.#readInTurn(host, asked, signal);
     const findSecond = async (): Promise<void> =>
@@ -265,6 +242,49 @@ export class DefinitionBackup {
     }
     if (due.length > 0) await findSecond();
     await this.#folders.round(up, signal);
+  }
+
+  /** Notes which stopped copies are outdated, and returns the copies whose definition must be read. */
+  #findDue(
+    { hosts, vms }: Pick<Snapshot, "hosts" | "vms">,
+    entries: ReadonlyMap<VmId, KeptDefinitionEntry>,
+    now: string,
+  ): readonly VmObservation[] {
+    const up = upAmong(hosts);
+    const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
+    // The definition of a copy that a broken migration has left paused on its source is never read again.
+    const usable = new Set(
+      vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])),
+    );
+    const areAllUp = hosts.every(({ name }) => up.has(name));
+    const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
+    const stopped = grouped(
+      vms.filter(({ power }) => power === "shutoff"),
+      ({ id }) => id,
+    );
+    this.#stopped = stopped;
+    for (const noted of [this.#outdated, this.#unreadCopies])
+      for (const copy of noted) if (!copies.has(copy)) noted.delete(copy);
+    for (const { id, host, power } of vms)
+      if (power !== "shutoff") this.#outdated.delete(`${id} ${host}`);
+      else if (active.has(id) && !this.#outdated.has(`${id} ${host}`)) {
+        this.#outdated.add(`${id} ${host}`);
+        // The next read records the images of this copy as outdated.
+        this.#read.delete(id);
+      }
+    return vms.filter(({ id, host, power, isLastSeen }) => {
+      if (isLastSeen || !up.has(host)) return false;
+      // A stopped copy replaces the record of another host only if it is provably newer: a silent or failed host may
+      // have had the newest one.
+      const failed = this.#lostWith(id);
+      const home = entries.get(id)?.host ?? failed ?? host;
+      const isLeft = stopped.get(id)?.length === 1 && !this.#outdated.has(`${id} ${host}`);
+      const isProven = areAllUp && !copies.has(`${id} ${home}`) && (failed === undefined ? isLeft : failed === host);
+      const isNewest = home === host || isProven;
+      const isElsewhere = (entries.get(id)?.host === host ? usable : active).has(id);
+      if (power === "shutoff" && (isElsewhere || !isNewest)) return false;
+      return this.#isDue(id, host, entries.get(id), now);
+    });
   }
 
   /**

@@ -69,6 +69,10 @@ export class VmDefinitions {
       await this.#definitions.readNow(copy, hosts, signal);
   }
 
+  async catchUp(vm: VmId, signal: AbortSignal): Promise<void> {
+    await this.#definitions.catchUp(vm, this.#options.snapshot(), signal);
+  }
+
   hasUnreadChange(vm: VmObservation): boolean {
     return this.#definitions.hasUnreadChange(vm);
   }

@@ -77,6 +77,21 @@ it("a stopped VM starts on the host with the most free capacity, and its definit
   });
 });
 
+it("a VM that stops right after a migration starts from the definition on its target", async () => {
+  await play([vm("vm1")], async ({ cluster, service, clock, act }) => {
+    const { id } = cluster.vm("vm1");
+    await clock.sleep(10_000, never);
+    const move = { ...allOf("start").options, vm: "vm1", target: hostName("h2") };
+    const { request } = await service.moves.request(move, "ann");
+    for (let polls = 0; polls < 10_000 && (await service.moves.find(request.id)).report === null; polls += 1)
+      await clock.sleep(10, never);
+    await act("vm1", "power-off");
+    expect(await service.vms.definition(id)).toMatchObject({ host: "h1" });
+    await act("vm1", "start", "h1");
+    expect(hosts.filter((host) => cluster.host(host).definitions.has(id))).toEqual(["h1"]);
+  });
+});
+
 it("the saved definition has a changed autostart at once, because the host may fail before the next read", async () => {
   await play([vm("vm1")], async ({ cluster, service, clock }) => {
     const { id } = cluster.vm("vm1");

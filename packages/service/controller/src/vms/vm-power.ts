@@ -67,7 +67,7 @@ export interface VmPowerOptions {
   readonly failover: Pick<Failover, "audit" | "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop">;
   readonly wakeFor: WakeFor;
   readonly planner: StartPlanner;
-  readonly definitions: Pick<VmDefinitions, "readDefinition">;
+  readonly definitions: Pick<VmDefinitions, "readDefinition" | "catchUp">;
   readonly moves: Pick<MovePlane, "request" | "find">;
   readonly placements: PlacementTracker;
   /** Aborts when the controller stops. */
@@ -134,6 +134,8 @@ export class VmPower {
     const { world, snapshot, refreshHosts, failover } = this.#options;
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
+    // The VM may have stopped right after a migration, before its definition was read on the target.
+    await this.#options.definitions.catchUp(vm, signal);
     const plan = await this.#options.planner.plan(vm, host, signal, this.#options.wakeFor);
     const onFailedHost = snapshot().vms.find(
       ({ id, host: home, isLastSeen }) => id === vm && home === plan.definitionFrom && isLastSeen,
