@@ -247,6 +247,18 @@ it.each([
   expect(laws).toEqual(expected);
 });
 
+it("a VM may start on another host if its host fails after a quick reboot", async () => {
+  const { cluster, judge, pass, trunklineStarts, laws } = await siteOf();
+  cluster.turnOff("h1");
+  judge.rebootsQuickly("h1");
+  cluster.supply("h1").turnOn();
+  await pass(130);
+  cluster.turnOff("h1");
+  await pass(60);
+  trunklineStarts("h2");
+  expect(laws).toEqual([]);
+});
+
 it.each([
   [true, ["chased"]],
   [false, []],

@@ -34,6 +34,8 @@ const limits = {
   restartWindowMs: 3_600_000,
   /** Time in which a running controller starts the VMs of a host that has rebooted. */
   homeMs: 120_000,
+  /** A host that is off this long after a quick reboot began has failed again. */
+  quickRebootMs: 30_000,
 } as const;
 
 export type JudgedAlarm = Pick<Alarm, "severity" | "vm" | "vms" | "title" | "host"> & { readonly kind: string };
@@ -69,6 +71,7 @@ export class OutsiderJudge {
   readonly #restartsMs = new Map<VmId, readonly number[]>();
   readonly #killed = new WeakSet<Copy>();
   readonly #quickReboots = new Set<Stop>();
+  readonly #quickRebootMs = new Map<string, number>();
   /** Since when the present controller can see that a healthy host answers no pings. -Infinity: for long enough. */
   readonly #blindSinceMs = new Map<string, number>();
 
@@ -102,6 +105,7 @@ export class OutsiderJudge {
 
   /** Call this right after the host has lost its power, if it boots within 20 s. */
   rebootsQuickly(host: string): void {
+    this.#quickRebootMs.set(host, this.#nowMs());
     for (const { id } of this.#cluster.vms) {
       const stop = this.fates.stopOf(id);
       if (stop?.copy.host.name === host && stop.atMs === this.#nowMs()) this.#quickReboots.add(stop);
@@ -123,6 +127,11 @@ export class OutsiderJudge {
       const isHidden = copies.some((copy) => copy.vm.id === id && !isSeenActive(copy));
       if (isHidden || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
         this.#troubleMs.set(id, nowMs);
+    }
+    for (const stop of this.#quickReboots) {
+      const { name, power } = stop.copy.host;
+      if (power !== "on" && nowMs - (this.#quickRebootMs.get(name) ?? 0) > limits.quickRebootMs)
+        this.#quickReboots.delete(stop);
     }
     for (const host of this.#cluster.hosts) {
       this.#updateBlindness(host);

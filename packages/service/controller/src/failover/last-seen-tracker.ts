@@ -69,8 +69,8 @@ export class LastSeenTracker {
   }
 
   /** Records that a host was off, so that the VMs which stopped just before do not count as planned stops. */
-  async hostWentDown(host: HostName): Promise<void> {
-    const changed = afterHostWentDown(this.on(host));
+  async hostWentDown(host: HostName, ofFailure?: readonly VmId[]): Promise<void> {
+    const changed = afterHostWentDown(this.on(host), ofFailure);
     if (changed.length > 0) await this.put(changed);
     for (const { id, earlierHost } of this.all())
       if (earlierHost === host) await this.change(id, { earlierHost: undefined });

@@ -137,9 +137,10 @@ export function lostWithHost(own: readonly LastSeenVm[]): readonly LastSeenVm[] 
 /**
  * Returns the changed records of a host that is proven to have been off. An orderly stop beside running VMs may be the
  * guest's own decision or part of a shutdown that another guest ignored, so a person decides about it.
+ * @param ofFailure the VMs that the failover restarts. The records may have changed since it chose them.
  */
-export function afterHostWentDown(own: readonly LastSeenVm[]): readonly LastSeenVm[] {
-  const lost = new Set(lostWithHost(own));
+export function afterHostWentDown(own: readonly LastSeenVm[], ofFailure?: readonly VmId[]): readonly LastSeenVm[] {
+  const lost = new Set(lostWithHost(own).filter(({ id }) => ofFailure?.includes(id) ?? true));
   return own.filter(isOrderly).map((vm) => ({ ...vm, stop: { ...vm.stop, cause: lost.has(vm) ? "host" : "unknown" } }));
 }
 

@@ -65,7 +65,7 @@ export class VmRestarts {
   async begin(failure: HostFailure, isOff: boolean): Promise<void> {
     const { host, vms } = failure;
     const { seen, intents, world } = this.#options;
-    if (isOff) await seen.hostWentDown(host);
+    if (isOff) await seen.hostWentDown(host, vms);
     for (const vm of vms) {
       const before = intents.restarts.get(vm);
       const known = seen.get(vm);

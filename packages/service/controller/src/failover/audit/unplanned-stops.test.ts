@@ -146,6 +146,24 @@ it.each([
   );
 });
 
+it("a VM that stopped shortly before its host has an alarm, also if an outsider starts the host's other VM elsewhere", async () => {
+  await phasesOf(
+    async (played) => {
+      const { cluster } = played;
+      cluster.outsider.shutDownGuest("web1", "h1");
+      await wait(played, 5);
+      cluster.turnOff("h1");
+      await wait(played, 8);
+      cluster.host("h2").define(cluster.vm("db"));
+      cluster.outsider.start("db", "h2");
+      await wait(played, 300);
+      expect(cluster.runningOn("web1")).toEqual([]);
+      expect(await alarmLines(played)).toContain("critical vm-down web1");
+    },
+    { vms: [web1, db] },
+  );
+});
+
 it("a user can end the wait for a host that has shut down", async () => {
   await phasesOf(async (played) => {
     played.cluster.outsider.shutDownHost("h1");
