@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "@trunkline/fabric";
-import { hostName, moveId, vmId } from "@trunkline/model";
+import { hostName, moveId, noFindings, vmId } from "@trunkline/model";
 import type {
   Evacuation,
   HostObservation,
@@ -263,6 +263,22 @@ it("raises alarms for leases that protect nothing, for a missing reserve, and fo
   expect(idsWith("automatic")).toEqual(["host-lease:kvm1", "failover-reserve:memory", "failover-unprotected:cluster"]);
   expect(idsWith("manual")).toEqual(["host-lease:kvm1", "failover-reserve:memory"]);
   expect(idsWith("off")).toEqual([]);
+});
+
+it("a restart from an earlier failure of a host hides no VM that is down now", () => {
+  const since = "2026-01-02T00:00:00Z";
+  const hosts = [{ ...up("kvm1"), reach: { kind: "unreachable", why: "no route", since } }, up("kvm2")];
+  const restart = { vm, name: "app1", from: "kvm1", target: "kvm2", phase: "running", since, tries: [] };
+  const alarmWith = (...down: readonly object[]) =>
+    findAlarms({
+      ...none,
+      snapshot: { ...snapshot, hosts },
+      restarts: [restart],
+      audit: { ...noFindings, down: down.map((one) => ({ ...one, host: "kvm1", cause: "silent" })) },
+    } as unknown as AlarmSources).find(({ id }) => id === "host-silent:kvm1");
+  expect(alarmWith()).toMatchObject({ severity: "warning", vms: ["app1"] });
+  expect(alarmWith({ vm: "other", name: "app2" })).toMatchObject({ severity: "critical", vms: ["app1", "app2"] });
+  expect(alarmWith({ vm, name: "app1" })).toMatchObject({ severity: "critical", vms: ["app1"] });
 });
 
 it("the restarted VMs of a removed host are one alarm, and count as unprotected only after a minute", () => {

@@ -333,8 +333,22 @@ function silentHosts({
     ]);
     const failure = failover?.hosts?.find(({ host }) => host === name);
     const own = restarts.filter(({ from }) => from === name);
-    if (own.length > 0 || (affected.size > 0 && (failure?.phase === "fencing" || isProvenOff(failure))))
-      return [failedHost(name, reach, own, [...affected.values()])];
+    if (own.length > 0) {
+      // Restarts may be left from an earlier failure of the host, so they do not list all VMs that are down now.
+      const isDown = (restart: VmRestart): boolean => down.some(({ vm }) => vm === restart.vm);
+      const others = down.filter(({ vm }) => !own.some((restart) => restart.vm === vm));
+      const names = [...own, ...others].map((one) => one.name);
+      return [
+        failedHost(
+          name,
+          reach,
+          names,
+          own.filter((one) => one.phase === "running" && !isDown(one)),
+        ),
+      ];
+    }
+    if (affected.size > 0 && (failure?.phase === "fencing" || isProvenOff(failure)))
+      return [failedHost(name, reach, [...affected.values()], [])];
     const running = affected.size;
     const list = down.length === 0 ? "" : `; affected VMs: ${listText(down.map((vm) => vm.name))}`;
     const about = { why: `${reach.why}${list}`, since: reach.since, host: name };
@@ -349,11 +363,9 @@ function silentHosts({
 function failedHost(
   host: HostName,
   { since, why: cause }: { readonly since: string; readonly why: string },
-  restarts: readonly VmRestart[],
-  affected: readonly string[],
+  vms: readonly string[],
+  running: readonly VmRestart[],
 ): Untitled {
-  const vms = restarts.length === 0 ? affected : restarts.map(({ name }) => name);
-  const running = restarts.filter(({ phase }) => phase === "running");
   const about = { since, host, failedHost: host, vms };
   if (running.length === vms.length) {
     const title = `${host} has failed; ${vmsText(vms.length)} restarted on other hosts`;

@@ -36,7 +36,15 @@ test("names the first of two copies only if the other one has not arrived by a m
 test("a guest that shuts down or is saved on a host which has just returned was not lost with it", () => {
   const record = { host: "h1", power: "shutoff", stop: { cause: "orderly", host: "h1", at: at(0) } };
   const downWith = (reason: string): number => audit(record, snapshotOf(0, `h1 shutoff ${reason}`), ["h1"]).down.length;
-  expect(["shutdown", "saved", "other"].map(downWith)).toEqual([0, 0, 1]);
+  expect(["shutdown", "saved", "destroyed", "other"].map(downWith)).toEqual([0, 0, 0, 1]);
+});
+
+test("a VM that is stopped while Trunkline ends its old copy on a returning host was not lost with that host", () => {
+  const stopped = snapshotOf(0, "h2 shutoff destroyed");
+  const snapshot = { ...stopped, hosts: snapshotOf(0, "h1 running booted", "h2 running booted").hosts };
+  const downWith = (endedCopy: object | undefined): number =>
+    audit({ host: "h1", power: "running", endedCopy }, snapshot, ["h1"]).down.length;
+  expect([downWith({ host: "h1", at: at(0) }), downWith(undefined)]).toEqual([0, 1]);
 });
 
 test("a first copy that shuts down beside a paused one is lost only if its host follows soon", () => {

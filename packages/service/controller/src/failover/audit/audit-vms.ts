@@ -99,6 +99,9 @@ function maybeDoubledVms({ snapshot, records, isOff, isOffByOrder }: AuditFacts)
   });
 }
 
+/** A boot erases libvirt's reason, so a VM that has one of these did not stop with its host. */
+const reasonsOfLiveHost: ReadonlySet<PowerReason> = new Set(["shutdown", "saved", "destroyed"]);
+
 function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
   const { snapshot, records, returning, restarts, moves, isOffByOrder } = facts;
   const reaches = new Map(snapshot.hosts.map(({ name, reach }) => [name, reach]));
@@ -118,9 +121,9 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     // Both copies of a migration are paused during its switchover.
     const isLeft = active.length === 1 && active.every(isLeftByMove) && !moving.has(vm);
     const isSilent = reach.kind === "unreachable" && !isOffByOrder(host);
-    // A boot erases libvirt's reason.
+    // If the VM stops while Trunkline ends its old copy, the record follows that copy until its host has returned.
     const isShutDown = (copy: VmObservation): boolean =>
-      copy.id === vm && copy.host === host && (copy.reason === "shutdown" || copy.reason === "saved");
+      copy.id === vm && (copy.host === host || record.endedCopy?.host === host) && reasonsOfLiveHost.has(copy.reason);
     const isBack = reach.kind === "up" && returning.has(host) && !moving.has(vm);
     const isAwaited = waiting.has(vm) || (isBack && !snapshot.vms.some(isShutDown));
     if (secondCopy?.stoppedAt !== undefined && reach.kind === "up" && !returning.has(host)) return [];
