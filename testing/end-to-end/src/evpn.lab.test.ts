@@ -12,8 +12,9 @@ import { promisify } from "node:util";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { CheckResult, MoveReport } from "@trunkline/model";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
+import { lastOnConsole } from "./testing/faults.fixture.ts";
 
 const name = `evpn${process.pid}`;
 const vm = {
@@ -99,6 +100,12 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
   const routeAtEdge = async (): Promise<string> => await on("edge", "ip", "route", "get", vm.address);
   const reaches = (address: string) => async (): Promise<number> =>
     (await lab.sendFromClient({ kind: "ping", to: address, count: 20 })).received;
+  /** Prints the tables on the path to a VM, and its console, which tells a fault of the fabric from a crashed guest. */
+  const printPathTo = async ({ name: guest, address, mac }: typeof vm | typeof other): Promise<void> => {
+    const tables = `ip route get ${address}; ip neigh show to ${address}; bridge fdb | grep ${mac}; true`;
+    for (const machine of ["edge", "leaf1", "leaf2"]) console.info(machine, await on(machine, "sh", "-c", tables));
+    console.info(guest, lastOnConsole(lab, guest));
+  };
 
   test(
     "is repaired with the reported command if the new leaf has not learned the VM's address",
@@ -128,6 +135,7 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
     "is repaired with the reported command if the old leaf binds the VM's address to a port, which a check also detects",
     { timeout: 5 * minutes },
     async () => {
+      onTestFailed(async () => await printPathTo(other));
       // Binds the address to this port, like port security.
       await on("leaf1", "bridge", "fdb", "replace", other.mac, "dev", "h1-db", "master", "static", "sticky");
       const fix = `on leaf1: bridge fdb del ${other.mac} dev h1-db master`;
@@ -148,6 +156,7 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
     "is repaired with the reported command if it froze the VM's address, which a check also detects",
     { timeout: 5 * minutes },
     async () => {
+      onTestFailed(async () => await printPathTo(vm));
       const freeze = [
         "address-family l2vpn evpn",
         "dup-addr-detection max-moves 2 time 1800",

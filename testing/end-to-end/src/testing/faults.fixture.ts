@@ -136,7 +136,7 @@ export async function livingGuest(lab: Lab, vm: string): Promise<void> {
 }
 
 /** The last lines on the console of the guest, where the kernel reports a crash. */
-function lastOnConsole(lab: Lab, vm: string): string {
+export function lastOnConsole(lab: Lab, vm: string): string {
   const file = lab.plan.vms.find((known) => known.name === vm)?.console;
   if (file === undefined) return "there is no console";
   return readFileSync(file, "utf8").trimEnd().split(/\r?\n/).slice(-consoleLines).join("; ");
