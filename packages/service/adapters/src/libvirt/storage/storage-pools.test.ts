@@ -147,6 +147,28 @@ it.each([
   expect(groups.filter((stats) => (stats & statsGroups.block) !== 0)).toEqual([]);
 });
 
+it.each([
+  [2, 30],
+  [Infinity, null],
+])("asks again for the sizes of a VM that is busy for %d questions", async (busyFor, allocatedBytes) => {
+  let asked = 0;
+  await answering({
+    connectGetAllDomainStats: () => {
+      asked += 1;
+      const sizes = [typedParam.ullong("block.0.capacity", 100n), typedParam.ullong("block.0.physical", 30n)];
+      const params = [
+        typedParam.int("state.state", domainState.running),
+        typedParam.uint("block.count", 1),
+        typedParam.string("block.0.name", "vda"),
+        ...(asked > busyFor ? sizes : []),
+      ];
+      return encodeAnswer("connectGetAllDomainStats", { records: [{ dom, params }] });
+    },
+  });
+  expect((await vmDisksOf(connection, never))[0]?.disks).toMatchObject([{ allocatedBytes }]);
+  expect(asked).toBe(Math.min(busyFor + 1, 11));
+});
+
 it("a Ceph pool with a wrong key and impossible figures affects only itself", async () => {
   const sizes = "<capacity>9</capacity><available>18446744067265682432</available>";
   const xml = `<pool type='rbd'><name>ceph</name>${sizes}</pool>`;

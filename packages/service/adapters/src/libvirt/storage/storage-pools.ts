@@ -3,19 +3,15 @@ import {
   find,
   imagePathsIn,
   listDomainsFlags,
-  numberParam,
   parseDomain,
   parseStoragePool,
   parseStorageVolume,
   parseXml,
   pausedReason,
   remoteErrorCode,
-  statsFlags,
-  statsGroups,
   storagePoolState,
-  stringParam,
 } from "@trunkline/libvirt";
-import type { Connection, PoolDescription, ProcedureResult, TypedParam } from "@trunkline/libvirt";
+import type { Connection, PoolDescription, ProcedureResult } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { DiskBacking, SizedDisk } from "@trunkline/model";
 import type {
@@ -27,6 +23,7 @@ import type {
   VmDisks,
   WantedVolumes,
 } from "@trunkline/ports";
+import { sizesOf } from "./block-sizes.ts";
 import { diskOf, networkBackingOf } from "./describe-disks.ts";
 import { eachOf } from "../each-of.ts";
 import { remoteCodeOf } from "../errors.ts";
@@ -147,14 +144,10 @@ export async function vmDisksOf(
   // QEMU asks the storage for the sizes of all disks of a VM, and freezes the guest while the storage stalls.
   const harmless = vms.map(async ({ dom, disks }) => {
     const images = disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
-    return images.some(mayBeRemote) || (await isStalled?.(images)) === true ? [] : [dom];
+    const hasImage = images.some(({ kind }) => kind !== "empty");
+    return !hasImage || images.some(mayBeRemote) || (await isStalled?.(images)) === true ? [] : [dom];
   });
-  const doms = (await Promise.all(harmless)).flat();
-  const stats = { doms, stats: statsGroups.state | statsGroups.block, flags: statsFlags.noWait };
-  // An empty list would stand for all VMs.
-  const records =
-    doms.length === 0 ? [] : (await connection.call("connectGetAllDomainStats", stats, { signal })).records;
-  const sizes = new Map(records.map(({ dom, params }) => [dom.uuid, sizesIn(params)]));
+  const sizes = await sizesOf(connection, (await Promise.all(harmless)).flat(), signal);
   return vms.map(({ dom, disks }) => ({
     vm: vmId(dom.uuid),
     name: dom.name,
@@ -170,26 +163,6 @@ export async function vmDisksOf(
 /** A volume of a network pool has a path outside the file system, or none while its pool is not active. */
 const mayBeRemote = (backing: DiskBacking): boolean =>
   backing.kind !== "empty" && !("path" in backing && backing.path.startsWith("/"));
-
-type Size = Pick<SizedDisk, "capacityBytes" | "allocatedBytes">;
-
-/**
- * Sizes by target name. For running VMs, `physical` is the allocated size that QEMU reports, and `allocation` the
- * highest written offset. For others, `allocation` is the allocated size (virStorageSourceUpdateBackingSizes).
- */
-function sizesIn(params: readonly TypedParam[]): ReadonlyMap<string, Size> {
-  const isOff = numberParam(params, "state.state") === domainState.shutoff;
-  const sizes = new Map<string, Size>();
-  for (let at = 0; at < (numberParam(params, "block.count") ?? 0); at += 1) {
-    const name = stringParam(params, `block.${at}.name`);
-    if (name === undefined) continue;
-    sizes.set(name, {
-      capacityBytes: numberParam(params, `block.${at}.capacity`) ?? null,
-      allocatedBytes: numberParam(params, `block.${at}.${isOff ? "allocation" : "physical"}`) ?? null,
-    });
-  }
-  return sizes;
-}
 
 const saved = {
   snapshots: { flag: listDomainsFlags.hasSnapshot, list: "domainListAllSnapshots" },
