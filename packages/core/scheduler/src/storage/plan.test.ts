@@ -65,6 +65,15 @@ describe("storage balance", () => {
     }
   });
 
+  it("says why the disks of a full pool stay, once for each reason", () => {
+    const off = { fixedBecause: "the VM is off" };
+    const disks = [disk(1, 20, off), disk(2, 30, off), disk(3, 790), disk(4, 780)];
+    expect(planStorageBalance(state({ disks }), thresholds).problems).toEqual([
+      "h1/images: 100.0 GiB more should move to other storage pools, but no disk there can move. " +
+        "Disk vda of vm3: 1 other storage pool of h1 without room for 790.0 GiB. Disk vda of vm2: the VM is off",
+    ]);
+  });
+
   it("moves nothing if deleting the files of earlier moves is sufficient", () => {
     const spaces = [{ ...space("images", 50), leftoverBytes: 101 * gib }, space("fast", 800)];
     const plan = planStorageBalance(state({ disks: [disk(1, 200)], spaces }), thresholds);

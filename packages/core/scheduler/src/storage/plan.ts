@@ -7,6 +7,8 @@ const limits = {
   reserveRatio: 0.05,
   /** Minimum difference between the old and the new pool, so that disks do not move back and forth. */
   differenceRatio: 0.05,
+  /** Reasons that a plan gives for a pool that stays too full. */
+  reasons: 4,
 } as const;
 
 /** A file system or volume group. Its pools share the free space. */
@@ -94,21 +96,29 @@ export function planStorageBalance(state: StorageState, { fullRatio, fullDays }:
       moves.push(rooms.move(next.disk, next.pool));
     }
     if (excess > 0) {
-      problems.push(
-        `${names.join(", ")}: ${sizeText(excess)} more should move to other storage pools, but no disk there can move to a pool with enough room`,
-      );
+      const staying = rooms.disksOn(space.id).filter((disk) => disk.fixedBecause !== undefined || left.has(disk));
+      const problem = `${names.join(", ")}: ${sizeText(excess)} more should move to other storage pools, but no disk there can move`;
+      problems.push([problem, ...whyStaying(staying, rooms)].join(". "));
     }
   }
   return { moves, stays: [], problems };
+}
+
+/** Names the largest disk of each reason. */
+function whyStaying(disks: readonly PlannedDisk[], rooms: Rooms): readonly string[] {
+  const largest = new Map<string | undefined, PlannedDisk>();
+  for (const disk of disks.toSorted(largestFirst))
+    if (!largest.has(disk.fixedBecause)) largest.set(disk.fixedBecause, disk);
+  return [...largest.values()]
+    .slice(0, limits.reasons)
+    .map((disk) => `Disk ${disk.target} of ${disk.vmName}: ${disk.fixedBecause ?? rooms.whyNowhere(disk)}`);
 }
 
 export function planStorageDrain(state: StorageState, pool: string): StorageDraft {
   const rooms = new Rooms(state);
   const moves: StorageMove[] = [];
   const stays: StayingDisk[] = [];
-  const bySize = state.disks
-    .filter((disk) => disk.pool === pool)
-    .toSorted((one, other) => other.heldBytes - one.heldBytes || order(placeKey(one, ""), placeKey(other, "")));
+  const bySize = state.disks.filter((disk) => disk.pool === pool).toSorted(largestFirst);
   for (const disk of bySize) {
     const place = disk.fixedBecause === undefined ? rooms.placeFor(disk, 1, 0) : undefined;
     if (place !== undefined) moves.push(rooms.move(disk, place));
@@ -197,5 +207,7 @@ function cheapest(places: readonly Place[], neededBytes: number): Place | undefi
   return bySize.find(({ disk }) => disk.heldBytes >= neededBytes) ?? bySize.at(-1);
 }
 
+const largestFirst = (one: PlannedDisk, other: PlannedDisk): number =>
+  other.heldBytes - one.heldBytes || order(placeKey(one, ""), placeKey(other, ""));
 const usedRatio = ({ capacityBytes, freeBytes }: StorageSpace): number => 1 - freeBytes / Math.max(1, capacityBytes);
 const order = (one: string, other: string): number => (one < other ? -1 : Number(one > other));
