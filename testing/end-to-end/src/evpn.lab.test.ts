@@ -14,7 +14,7 @@ import type { Lab } from "@trunkline/lab";
 import type { CheckResult, MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
-import { lastOnConsole } from "./testing/faults.fixture.ts";
+import { silentGuestText } from "./testing/faults.fixture.ts";
 
 const name = `evpn${process.pid}`;
 const vm = {
@@ -104,7 +104,7 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
   const printPathTo = async ({ name: guest, address, mac }: typeof vm | typeof other): Promise<void> => {
     const tables = `ip route get ${address}; ip neigh show to ${address}; bridge fdb | grep ${mac}; true`;
     for (const machine of ["edge", "leaf1", "leaf2"]) console.info(machine, await on(machine, "sh", "-c", tables));
-    console.info(guest, lastOnConsole(lab, guest));
+    console.info(guest, await silentGuestText(lab, guest));
   };
 
   test(

@@ -123,7 +123,7 @@ export async function until(condition: () => Promise<boolean>, what?: () => stri
 /** Waits until the guest has written more records. */
 export async function livingGuest(lab: Lab, vm: string): Promise<void> {
   const before = await lab.guestStatus(vm);
-  if (before === undefined) throw new Error(`the guest ${vm} does not answer`);
+  if (before === undefined) throw new Error(`the guest ${vm} does not answer; ${await silentGuestText(lab, vm)}`);
   let now: typeof before | undefined;
   const hasNewRecords = async (): Promise<boolean> => {
     now = await lab.guestStatus(vm);
@@ -135,8 +135,32 @@ export async function livingGuest(lab: Lab, vm: string): Promise<void> {
   });
 }
 
+/**
+ * Shows whether requests get lost in the network, in QEMU or in the guest: the counters of the tap and the indexes of
+ * the NIC's receive and transmit queues, before and after another request.
+ */
+export async function silentGuestText(lab: Lab, vm: string): Promise<string> {
+  const queues = [0, 1].map(
+    (queue) =>
+      `qemu-monitor-command ${vm} --hmp info virtio-queue-status /machine/peripheral/net0/virtio-backend ${queue}`,
+  );
+  const question = [`domstats ${vm} --interface`, ...queues].join("; ");
+  const countersOn = async (host: string): Promise<string> => {
+    const { stdout } = await run("virsh", ["-c", uriOf(lab, host), question], { timeout: toolMs }).catch(() => ({
+      stdout: "",
+    }));
+    const counters = stdout.match(/[rt]x\.(?:pkts|drop)=\d+|(?:\w+_idx|signalled_used): +\d+/g) ?? ["nothing"];
+    return `${host} ${counters.join(" ").replaceAll(/: +/g, "=")}`;
+  };
+  const counters = async (): Promise<string> =>
+    (await Promise.all(lab.plan.hosts.map(async ({ node }) => await countersOn(node.name)))).join(", ");
+  const before = await counters();
+  const answer = (await lab.guestStatus(vm)) === undefined ? "unanswered" : "answered";
+  return `${before}; after another request (${answer}): ${await counters()}; console: ${lastOnConsole(lab, vm)}`;
+}
+
 /** The last lines on the console of the guest, where the kernel reports a crash. */
-export function lastOnConsole(lab: Lab, vm: string): string {
+function lastOnConsole(lab: Lab, vm: string): string {
   const file = lab.plan.vms.find((known) => known.name === vm)?.console;
   if (file === undefined) return "there is no console";
   return readFileSync(file, "utf8").trimEnd().split(/\r?\n/).slice(-consoleLines).join("; ");
