@@ -93,6 +93,10 @@ const vmRestart = record("VmRestart", {
     .boolean()
     .optional()
     .describe("A user has asked for the restart, so it does not wait for a host that has shut down. Absent: no."),
+  isStopNew: z
+    .boolean()
+    .optional()
+    .describe("If `target` reports the VM as saved or destroyed, somebody did that after this start. Absent: unknown."),
   notBefore: timestamp.nullable(),
   why: z.string().nullable(),
 });

@@ -16,6 +16,7 @@ const defaultStatus: Omit<RestartStatus, "at"> = {
   startsOn: null,
   startingForMs: 0,
   leftOn: [],
+  endedOn: [],
   isMoving: false,
   mayRunOn: null,
   obstacle: null,
@@ -45,6 +46,21 @@ describe("a VM whose host failed", () => {
     const stopped = { home: "answers", place: h1, wasStoppedAtHome: true } as const;
     expect(play({ 1: stopped })).toEqual(["given-up -"]);
     expect(play({ 1: stopped }, retriedRestart(begun, at(0), false))).toEqual(["starting h1 !"]);
+  });
+
+  it.each([
+    ["the answer was lost", { outcome: "unknown" }],
+    ["the start has succeeded", refused("the VM stopped immediately after its start")],
+  ] as const)("stays off if somebody saved or destroyed it before it was seen running, and %s", (_when, result) => {
+    expect(play({ 0: {}, 9: { ...result, onTarget: "ended" } })).toEqual(["starting h2 !", "running h2"]);
+  });
+
+  it("is started although its target reports an old copy, or a hanging start, as destroyed", () => {
+    const ended = { outcome: "unknown", onTarget: "ended", startingForMs: 0 } as const;
+    expect(play({ 0: { endedOn: [h2] }, 9: ended }).at(-1)).toBe("starting h2 !");
+    expect(play({ 0: {}, 130: { onTarget: "starting", startingForMs: 125_000 }, 140: ended }).at(-1)).toBe(
+      "starting h2 !",
+    );
   });
 
   it("records paused copies of failed migrations as old copies", () => {

@@ -40,8 +40,10 @@ export interface RestartStatus {
   readonly obstacle: string | null;
   /** Problem that prevents the start although the VM's own host answers. */
   readonly homeObstacle?: string | null | undefined;
-  /** State of the VM on the target. `off`: the target itself is proven off. */
-  readonly onTarget: "runs" | "starting" | "stopped" | "silent" | "off";
+  /** Hosts that may report the VM as saved or destroyed without another start. */
+  readonly endedOn: readonly HostName[];
+  /** State of the VM on the target. `ended`: saved or destroyed. `off`: the target itself is proven off. */
+  readonly onTarget: "runs" | "starting" | "stopped" | "ended" | "silent" | "off";
   /** Time between the first and the last report of the target that the VM is starting up, for the latest request. */
   readonly startingForMs: number;
   /**
@@ -138,7 +140,7 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   const starting = { ...inPhase(restart, "starting", at, status.placeWhy), target: place, notBefore: null };
   // After a crash, the VM's own host has an old definition only once the VM starts elsewhere.
   const oldCopies = place === restart.from ? restart.oldCopies : withHost(restart.oldCopies, restart.from);
-  return { restart: { ...starting, oldCopies }, starts: true };
+  return { restart: { ...starting, oldCopies, isStopNew: !status.endedOn.includes(place) }, starts: true };
 }
 
 function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
@@ -150,13 +152,15 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
   const isSlow = startingForMs >= limits.slowStartMs;
   if (onTarget === "starting") {
     const waiting = isSlow ? { ...restart, why: `it is still starting up on ${target}` } : restart;
-    return isLate && !status.isMoving ? { ...rest(waiting), endsStart: true } : rest(waiting);
+    return isLate && !status.isMoving ? { ...rest({ ...waiting, isStopNew: false }), endsStart: true } : rest(waiting);
   }
   if (outcome === "under-way") return rest(restart);
   if (onTarget === "silent")
     return rest({ ...restart, why: `${target} received the request to start it, but does not answer` });
   if (runsOn !== null)
     return rest(running({ ...restart, oldCopies: withHost(restart.oldCopies, target) }, runsOn, status));
+  // The start has succeeded unobserved. Another one would undo what a user did afterwards.
+  if (onTarget === "ended" && restart.isStopNew === true) return rest(running(restart, target, status));
   // libvirt may still be starting the VM. Repeating the request there is safe: libvirt refuses it if the VM runs.
   if (outcome === "unknown" && !isSlow) return { restart, starts: cannotRun(status.home) && status.startsOn === null };
   const hung = `the start did not finish within ${Math.round(startingForMs / 1_000)} s; check that the host reaches the VM's storage`;

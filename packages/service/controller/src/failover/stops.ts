@@ -36,6 +36,9 @@ export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === 
 export const isStartingUp = ({ power, reason }: Pick<VmSummary, "power" | "reason">): boolean =>
   power === "paused" && reason === "starting-up";
 
+/** Somebody has saved or destroyed the VM. The reason `shutdown` proves less, because it also follows a SIGTERM. */
+export const isEnded = ({ reason }: Pick<VmSummary, "reason">): boolean => reason === "saved" || reason === "destroyed";
+
 const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
   shutdown: "orderly",
   saved: "orderly",

@@ -32,7 +32,7 @@ import { DiskPlaces } from "./disk-places.ts";
 import { duplicateRisk } from "./host-starters.ts";
 import { whyWaitAfterShutdown } from "./shutdown-wait.ts";
 import { startElsewhere, whyHeld, unverifiedText } from "./start-elsewhere.ts";
-import { isLeftByMove, isOrderly, isStartingUp, stopLimits } from "./stops.ts";
+import { isEnded, isLeftByMove, isOrderly, isStartingUp, stopLimits } from "./stops.ts";
 import { failoverLimits } from "./limits.ts";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
 import { homeOf, homeTurns, unreadHostOf } from "./home-starts.ts";
@@ -303,6 +303,7 @@ export class VmRestarts {
       startingForMs: this.#startingForMs(vm, isStarting),
       mayRunOn: elsewhere?.kind === "unreachable" ? last : isHome ? this.#unreadHost(restart) : null,
       leftOn: this.#leftOn(vm),
+      endedOn: this.#endedOn(vm),
       isMoving: isMoving(this.#options, vm),
       awaitsHome: known !== undefined && isOff(from) ? this.#whyAwaitsHome(restart, known) : null,
       obstacle: phase === "starting" ? null : ((await this.#whyHeld(restart)) ?? this.#whyNowhere(restart)),
@@ -315,7 +316,9 @@ export class VmRestarts {
             ? "runs"
             : isStarting
               ? "starting"
-              : "stopped",
+              : there.kind === "present" && isEnded(there)
+                ? "ended"
+                : "stopped",
       outcome,
       ...(isHome && (known?.host ?? from) === from && phase !== "starting"
         ? this.#atHome(restart, turn, signal)
@@ -458,6 +461,12 @@ export class VmRestarts {
     if (isMoving(this.#options, vm)) return [];
     const copies = this.#options.snapshot().vms.filter(({ id, isLastSeen }) => id === vm && !isLastSeen);
     return copies.filter(isLeftByMove).map(({ host }) => host);
+  }
+
+  /** Includes copies that are not off, because Trunkline may destroy them before its start. */
+  #endedOn(vm: VmId): readonly HostName[] {
+    const copies = this.#options.snapshot().vms.filter(({ id }) => id === vm);
+    return copies.filter((copy) => copy.power !== "shutoff" || isEnded(copy)).map(({ host }) => host);
   }
 
   #lastSeenOn({ vm, from }: VmRestart): HostName | null {
