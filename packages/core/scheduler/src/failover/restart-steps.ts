@@ -159,7 +159,7 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
     return rest({ ...restart, why: `${target} received the request to start it, but does not answer` });
   if (runsOn !== null)
     return rest(running({ ...restart, oldCopies: withHost(restart.oldCopies, target) }, runsOn, status));
-  // The start has succeeded unobserved. Another one would undo what a user did afterwards.
+  // The VM started, and a user saved or destroyed it before a controller saw it run. Do not start it again.
   if (onTarget === "ended" && restart.isStopNew === true) return rest(running(restart, target, status));
   // libvirt may still be starting the VM. Repeating the request there is safe: libvirt refuses it if the VM runs.
   if (outcome === "unknown" && !isSlow) return { restart, starts: cannotRun(status.home) && status.startsOn === null };

@@ -36,7 +36,7 @@ export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === 
 export const isStartingUp = ({ power, reason }: Pick<VmSummary, "power" | "reason">): boolean =>
   power === "paused" && reason === "starting-up";
 
-/** Somebody has saved or destroyed the VM. The reason `shutdown` proves less, because it also follows a SIGTERM. */
+/** True if the VM was saved or destroyed. `shutdown` does not count, because libvirt also reports it after a SIGTERM. */
 export const isEnded = ({ reason }: Pick<VmSummary, "reason">): boolean => reason === "saved" || reason === "destroyed";
 
 const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
