@@ -145,8 +145,14 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
       expect(sign, `it has:\n${JSON.stringify(report.evidence, null, 1)}`).toMatchObject({
         severity: "warn",
         subject: "leaf1",
-        fix,
       });
+      // Before a person reacts, the old leaf's ARP entry expires. The VM's answer to the next request stays at the new leaf.
+      await on("leaf1", "ip", "neigh", "flush", "to", other.address);
+      const neighbourAtNewLeaf = async (): Promise<string> => {
+        expect(await reaches(other.address)()).toBe(0);
+        return await on("leaf2", "ip", "neigh", "show", "to", other.address);
+      };
+      await expect.poll(neighbourAtNewLeaf, { timeout: 30_000 }).toMatch(/REACHABLE|STALE/);
       await applyFix(sign);
       await expect.poll(reaches(other.address), { timeout: 30_000 }).toBe(20);
     },

@@ -31,10 +31,23 @@ export function clearDuplicate(
     : `${first} ${places}: ${clearing[platform](mac)}`;
 }
 
+const deletionOf = (mac: string, port: string): string => commandLine`bridge fdb del ${mac} dev ${port} master`;
+
 export const forget = ({ device, platform }: Speaker, mac: string, port: string): string =>
   platform === undefined
-    ? `on ${device}: ${commandLine`bridge fdb del ${mac} dev ${port} master`}`
+    ? `on ${device}: ${deletionOf(mac, port)}`
     : `remove the entry for ${mac} at ${port} from the MAC table of ${device}`;
+
+/**
+ * Removes a static entry that the VM has left. After a plain deletion, FRR 8.4 on the new leaf can keep the mark "sticky"
+ * while it has one of the VM's IP addresses, and then never learns the MAC address. The route of a dynamic entry clears
+ * the mark in FRR, and only its withdrawal clears it in the kernel.
+ */
+export function forgetStatic(speaker: Speaker, mac: string, port: string): string {
+  if (speaker.platform !== undefined) return forget(speaker, mac, port);
+  const unstick = commandLine`bridge fdb replace ${mac} dev ${port} master dynamic`;
+  return `on ${speaker.device}: ${unstick} && sleep 2 && ${deletionOf(mac, port)}`;
+}
 
 export const askFrom = ({ device, platform }: Speaker, address: string): string =>
   platform === undefined

@@ -99,7 +99,7 @@ describe("EVPN signs after a migration", () => {
   it("propose to delete a static entry on the old leaf", () => {
     const tables = [evpnTable("a", [local(2, { isFixed: true })]), evpnTable("b", [remote("a", 2)])];
     expect(signsOf({ ...followed, tables })[1]).toBe(
-      "evpn-old-leaf warn: a has a static entry for 52:54:00:00:00:01 at p1, so the fabric does not learn that the address is now at b | on a: bridge fdb del 52:54:00:00:00:01 dev p1 master",
+      "evpn-old-leaf warn: a has a static entry for 52:54:00:00:00:01 at p1, so the fabric does not learn that the address is now at b | on a: bridge fdb replace 52:54:00:00:00:01 dev p1 master dynamic && sleep 2 && bridge fdb del 52:54:00:00:00:01 dev p1 master",
     );
   });
 

@@ -4,7 +4,7 @@
  */
 import type { CheckResult } from "@trunkline/model";
 import type { EvpnMac, EvpnTable, EvpnView } from "./tables.ts";
-import { askFrom, clearDuplicate, forget } from "./advice.ts";
+import { askFrom, clearDuplicate, forget, forgetStatic } from "./advice.ts";
 import { isIgnored, localIn, sequenceIn, tunnelEndsOf } from "./tables.ts";
 
 export interface EvpnMove {
@@ -99,7 +99,7 @@ function oldLeaves({ mac, now }: EvpnMove, leaves: readonly string[]): readonly 
     const port = known?.place.port ?? "a port";
     if (known?.isFixed === true) {
       const message = `${device} has a static entry for ${mac} at ${port}, so the fabric does not learn that the address is now at ${to}`;
-      return { rule, severity: "warn", subject: device, message, fix: forget(other, mac, port) };
+      return { rule, severity: "warn", subject: device, message, fix: forgetStatic(other, mac, port) };
     }
     // Until the new leaf has learned the address, this old entry may be the only path to the VM.
     const isHeard = localIn(now, mac).some((leaf) => leaves.includes(leaf));
