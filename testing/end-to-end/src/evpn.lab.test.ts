@@ -145,6 +145,7 @@ describe.runIf(process.getuid?.() === 0)("an EVPN fabric over two sites", () => 
       expect(sign, `it has:\n${JSON.stringify(report.evidence, null, 1)}`).toMatchObject({
         severity: "warn",
         subject: "leaf1",
+        fix: expect.stringMatching(`^on leaf1: .* && bridge fdb del ${other.mac} dev h1-db master$`),
       });
       // Before a person reacts, the old leaf's ARP entry expires. The VM's answer to the next request stays at the new leaf.
       await on("leaf1", "ip", "neigh", "flush", "to", other.address);

@@ -39,9 +39,9 @@ export const forget = ({ device, platform }: Speaker, mac: string, port: string)
     : `remove the entry for ${mac} at ${port} from the MAC table of ${device}`;
 
 /**
- * Removes a static entry that the VM has left. After a plain deletion, FRR 8.4 on the new leaf can keep the mark "sticky"
- * while it has one of the VM's IP addresses, and then never learns the MAC address. The route of a dynamic entry clears
- * the mark in FRR, and only its withdrawal clears it in the kernel.
+ * Returns the command that removes a static entry after a migration. Deleting it is not enough with FRR 8.4: the new leaf
+ * can keep its sticky flag and ignore the MAC address. Making the entry dynamic first clears this flag. The pause lets
+ * BGP send that change before the deletion.
  */
 export function forgetStatic(speaker: Speaker, mac: string, port: string): string {
   if (speaker.platform !== undefined) return forget(speaker, mac, port);

@@ -48,10 +48,10 @@ const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
   "migrated-away": "planned",
 };
 
-/** Returns what a record keeps when its VM is found to be off. */
+/** Returns the cause of the stop and the recent crashes of a VM that is now off. */
 export function afterStop(before: LastSeenVm, { host, reason, at }: HeardEnd): Pick<LastSeenVm, "stop" | "crashes"> {
   const { stop, crashes } = before;
-  // A start that fails leaves the VM as it was.
+  // A failed start is not a new stop or crash.
   if (!ran(before) || isStartingUp(before) || stop !== undefined) return { stop, crashes };
   if (before.stopRequestedAt !== undefined) return { stop: undefined, crashes };
   const cause = causes[reason] ?? "unknown";
@@ -77,7 +77,7 @@ export interface StopFacts {
   readonly failing: ReadonlySet<HostName>;
   /** VMs that migrate or wait for a restart. */
   readonly between: ReadonlySet<VmId>;
-  /** Since when an operator or Trunkline takes the host down, so that orderly stops are planned. Undefined: nobody does. */
+  /** Start time of a planned shutdown of the host, if there is one. Orderly stops of its VMs then count as planned. */
   readonly takenDownSince: (host: HostObservation) => string | undefined;
 }
 
