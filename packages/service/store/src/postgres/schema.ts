@@ -7,7 +7,7 @@
  */
 import type { PoolClient } from "pg";
 import { TrunklineError } from "@trunkline/model";
-import { migrations } from "../sqlite/schema.ts";
+import { migrations, nextVersion } from "../sqlite/schema.ts";
 import { reachTable } from "./reach.ts";
 
 /** Lock that prevents two processes from creating the schema at once: "trnk". */
@@ -67,15 +67,16 @@ function inPostgres(statement: string): string {
     .replace(/\) strict(, without rowid)?$/, ")");
 }
 
-/** Upgrades the schema, with one transaction per version. @throws store.foreign. */
+/** Upgrades the schema. @throws store.foreign. */
 export async function migrate(client: PoolClient): Promise<void> {
   let version = 0;
   do {
     await client.query(`begin; select pg_advisory_xact_lock(${migrationLock})`);
     try {
-      version = await versionOf(client);
-      if (version < newestVersion) await advance(client, version);
-      else await client.query(reachTable);
+      const found = await versionOf(client);
+      version = nextVersion(found);
+      for (let from = found; from < version; from += 1) await advance(client, from);
+      if (version === newestVersion) await client.query(reachTable);
       await client.query("commit");
     } catch (error) {
       await client.query("rollback").catch(() => undefined);

@@ -1,6 +1,7 @@
 /** Controllers of two versions with a common database, while they are upgraded one after the other. */
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { initialState } from "@trunkline/migration";
+import { messageOf } from "@trunkline/model";
 import type { ClientConfig } from "pg";
 import { systemClock } from "@trunkline/adapters";
 import { migrations } from "../sqlite/schema.ts";
@@ -8,6 +9,7 @@ import { diskMoveOf, requestOf } from "../sqlite/store.fixture.ts";
 import { openConnections } from "./connections.ts";
 import { openPostgres } from "./open-postgres.ts";
 import type { PostgresStore } from "./open-postgres.ts";
+import { refuseOlder } from "./schema.ts";
 import { startPostgres } from "./server.fixture.ts";
 import type { PostgresServer } from "./server.fixture.ts";
 
@@ -35,6 +37,27 @@ const byNewerVersion = [
   "alter table lease add column novelty text",
   "update trunkline set version = version + 1",
 ];
+
+it("a database is empty or complete for a reader while a controller creates it", async () => {
+  const address = await server.schema();
+  const connections = await openConnections(address);
+  const reader = await connections.writer.connect();
+  const errors = new Set<string>();
+  const isComplete = async (): Promise<boolean> => {
+    try {
+      await refuseOlder(reader);
+      return true;
+    } catch (error) {
+      errors.add(messageOf(error));
+      return false;
+    }
+  };
+  await isComplete();
+  const [leader] = await Promise.all([open(address), vi.waitUntil(isComplete, { interval: 1, timeout: 30_000 })]);
+  reader.release();
+  await Promise.all([connections.close(), leader.close()]);
+  expect([...errors]).toEqual(["the database is empty"]);
+});
 
 it("a leader and its followers continue after a newer version has extended the database", async () => {
   const address = await server.schema();

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { initialState } from "@trunkline/migration";
 import { moveId, vmId } from "@trunkline/model";
 import { journalHolder } from "./lease.ts";
-import { migrations, versionOf } from "./schema.ts";
+import { inspectFile, migrate, migrations, versionOf } from "./schema.ts";
 import { openStore } from "./open-store.ts";
 import { diskMoveOf, frozenClock, requestOf, storeFolder } from "./store.fixture.ts";
 import type { StoreFolder } from "./store.fixture.ts";
@@ -249,6 +249,22 @@ describe("the schema of the store", () => {
       });
     expect(() => journalHolder(folder.path)).toThrow(expect.objectContaining({ code: "store.foreign" }) as Error);
     expect(readFileSync(folder.path).equals(before)).toBe(true);
+  });
+
+  it("is empty or complete for a reader while another process creates it", () => {
+    const database = new Database(folder.path);
+    database.exec("pragma journal_mode = wal");
+    const exec = database.exec.bind(database);
+    const seen = new Set<string>();
+    database.exec = (source: string) => {
+      exec(source);
+      const { version, isEmpty } = inspectFile(folder.path);
+      seen.add(isEmpty ? "empty" : `version ${version}`);
+      return database;
+    };
+    migrate(database, folder.path, () => undefined);
+    database.close();
+    expect([...seen]).toEqual(["empty", `version ${migrations.length}`]);
   });
 
   it("is recognized even if another process is just creating the store", async () => {

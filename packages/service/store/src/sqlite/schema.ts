@@ -1,5 +1,5 @@
 /**
- * SQLite schema and migrations. Each migration is one transaction that also sets `pragma user_version`. Released
+ * SQLite schema and migrations. A transaction that changes the schema also sets `pragma user_version`. Released
  * migrations must not be changed.
  *
  * Version 0 is an empty file, or a journal from before schema versions.
@@ -156,6 +156,10 @@ const hostStateVersion = 18;
 
 const newestVersion = migrations.length;
 
+/** The version after one transaction. A new store is created at once, because readers would take it for an old one. */
+export const nextVersion = (version: number): number =>
+  version === 0 ? newestVersion : Math.min(version + 1, newestVersion);
+
 /** Upgrades the schema. @param check runs inside each transaction and may throw. */
 export function migrate(database: Database.Database, path: string, check: () => void): void {
   // Allows replacing tables with references (sqlite.org/lang_altertable.html, "Making Other Kinds Of Table Schema
@@ -166,15 +170,18 @@ export function migrate(database: Database.Database, path: string, check: () => 
     version = inTransaction(database, () => {
       check();
       const found = versionOf(database, path);
-      const migration = migrations[found];
-      if (migration === undefined) return found;
-      for (const statement of migration) database.exec(statement);
-      if (found + 1 === hostStateVersion) runSteps(new Connection(database), mergeHostTables());
-      database.exec(`pragma user_version = ${found + 1}`);
-      return found + 1;
+      const goal = nextVersion(found);
+      for (let from = found; from < goal; from += 1) advance(database, from);
+      return goal;
     });
   } while (version < newestVersion);
   database.exec("pragma foreign_keys = on");
+}
+
+function advance(database: Database.Database, version: number): void {
+  for (const statement of migrations[version] ?? []) database.exec(statement);
+  if (version + 1 === hostStateVersion) runSteps(new Connection(database), mergeHostTables());
+  database.exec(`pragma user_version = ${version + 1}`);
 }
 
 /** @throws store.foreign for other files, other programs' databases and newer versions. */
@@ -199,7 +206,9 @@ export function inspectFile(path: string): { readonly version: number; readonly 
   const database = openToInspect(path);
   try {
     const version = versionOf(database, path);
-    return { version, isEmpty: version === 0 && tablesOf(database).length === 0 };
+    if (version === 0 && tablesOf(database).length === 0) return { version, isEmpty: true };
+    // Another process may have created the store between the two reads.
+    return { version: version === 0 ? versionOf(database, path) : version, isEmpty: false };
   } finally {
     database.close();
   }
