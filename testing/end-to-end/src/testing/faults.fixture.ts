@@ -170,14 +170,21 @@ const consoleLines = 3;
 
 /** Processor time of the vCPU threads in nanoseconds (proc(5), schedstat); QEMU names them "CPU n/…". */
 function guestTimeOf(pid: number): bigint {
+  const timeOf = (thread: string): bigint =>
+    readFileSync(`${thread}/comm`, "utf8").startsWith("CPU ")
+      ? BigInt(readFileSync(`${thread}/schedstat`, "utf8").split(" ")[0] ?? "0")
+      : 0n;
+  // QEMU ends idle worker threads at any time, which must not hide the time of the others.
+  return unlessEnded(() => readdirSync(`/proc/${pid}/task`), [])
+    .map((task) => unlessEnded(() => timeOf(`/proc/${pid}/task/${task}`), 0n))
+    .reduce((sum, time) => sum + time, 0n);
+}
+
+function unlessEnded<T>(read: () => T, otherwise: T): T {
   try {
-    const threads = readdirSync(`/proc/${pid}/task`).map((task) => `/proc/${pid}/task/${task}`);
-    return threads
-      .filter((thread) => readFileSync(`${thread}/comm`, "utf8").startsWith("CPU "))
-      .map((thread) => BigInt(readFileSync(`${thread}/schedstat`, "utf8").split(" ")[0] ?? "0"))
-      .reduce((sum, time) => sum + time, 0n);
+    return read();
   } catch {
-    return 0n;
+    return otherwise;
   }
 }
 
