@@ -273,6 +273,8 @@ class Run {
       const running = isPaused ? this.#hostsWithCopy(request.vmName) : this.#cluster.runningOn(request.vmName);
       if (report === null)
         this.#run.violate("untrue", `${request.vmName}: a move that is ${state.phase} but has no report`);
+      else if (report.outcome === "unsettled" && state.phase !== "reconciling")
+        this.#run.violate("untrue", `${request.vmName}: a move that is ${state.phase} but has no result`);
       else if (report.runsOn !== null && !running.includes(report.runsOn))
         this.#run.violate(
           "untrue",

@@ -84,6 +84,7 @@ export interface Journal {
   addMove(request: MoveRequest, state: MoveState): Promise<void>;
   /** Replaces the request of a queued migration, because the VM's host is known only when the migration starts. */
   amend(id: MoveId, request: MoveRequest): Promise<void>;
+  /** The last state removes a report that calls the result unknown. */
   append(id: MoveId, event: MoveEvent, state: MoveState): Promise<void>;
   addReport(id: MoveId, report: MoveReport): Promise<void>;
   /** Replaces the lasting effect in the report. Writes no event, because the migration ended long before. */

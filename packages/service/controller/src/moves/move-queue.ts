@@ -21,20 +21,18 @@ import { admit, isQuietVm } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
 import { replaceLeftover } from "../disks/leftovers.ts";
-import { noteLeftover } from "../disks/note-leftover.ts";
+import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy, JudgedMove } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { PacketTests } from "../facts/network/packet-tests.ts";
-import { reportOf } from "./report.ts";
 import { executeMove, cancelledReport, endBeforeTransfer, runningOn } from "./execute-move.ts";
 import type { ExecuteOptions } from "./execute-move.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { RunningMove, UnfinishedMoves, WaitingMove } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { OtherWork } from "../state/other-work.ts";
-import { cleanUpDisks } from "./copy/clean-up-disks.ts";
 import type { RateLimiter } from "./copy/rate-limiter.ts";
 import { LeftDescriptions } from "./left-descriptions.ts";
 import { SettleController } from "./settle-controller.ts";
@@ -126,15 +124,12 @@ export class MoveQueue {
   };
 
   async load(as: "service" | "command"): Promise<void> {
-    const { world, store } = this.#options;
-    const { journal } = store;
-    // The report is written last, so the files of these moves may not have been handled.
-    for (const { request, state } of await journal.unreported()) {
-      const after =
-        state.phase === "completed" || this.#isKnown(request)
-          ? await cleanUpDisks(world, journal, request, { state, volumes: new Map() }, this.#fileLeft)
-          : [];
-      await journal.addReport(request.id, reportOf({ request, checks: [], predicted: null, state, after }));
+    const { journal } = this.#options.store;
+    for (const move of await journal.unreported()) {
+      const isKnown = this.#isKnown(move.request);
+      // Handling disk files can take minutes, and failover must not wait for that.
+      if (isKnown && filesLeftBy(move.request).length > 0) this.#settling.take(move);
+      else await this.#settling.addMissingReport({ ...move, predicted: null }, isKnown);
     }
     for (const move of await journal.unfinished()) {
       if (!this.#isOurs(move, as)) continue;
@@ -514,7 +509,9 @@ export class MoveQueue {
         `the migration of ${request.vmName} to ${request.target} was interrupted: ${messageOf(error)}`,
         request,
       );
-      if (running.hasBegun) await this.#settling.takeInterrupted(request.id, running.request);
+      // An earlier attempt may have stored the end of the move, but not its report.
+      const hasEnded = error instanceof TrunklineError && error.code === "move.not-waiting";
+      if (running.hasBegun || hasEnded) await this.#settling.takeInterrupted(request.id, running.request);
       else this.#waitAgain(waiting, { subject: "store", message: messageOf(error) }, limits.storeRetryMs);
     } finally {
       if (hasSucceeded) success.resolve(true);

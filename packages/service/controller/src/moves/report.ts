@@ -57,7 +57,7 @@ export function reportOf(input: ReportInput): MoveReport {
     const { state } = input;
     const failure = failureIn(state);
     const reach = reachOf(state, request, undefined);
-    const evidence = [...placeEvidence(state, request), ...reach.evidence];
+    const evidence = [...placeEvidence(state, request), ...reach.evidence, ...(input.after ?? [])];
     // If the move was cancelled or refused while it waited, the VM's host is unknown.
     const isAsked = state.phase === "completed" || state.phase === "failed";
     const runsOn = isAsked ? hostOf(locationOf(state), request) : null;

@@ -1,6 +1,6 @@
 /**
  * Settles interrupted moves: their process died, the store failed, or a host was unreachable. Asks both hosts at increasing intervals until their answers are
- * conclusive.
+ * conclusive. A move that was interrupted after its last state only gets its report.
  */
 import { initialState, isOver } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
@@ -8,11 +8,13 @@ import type { HostName, MoveId, MoveReport, MoveRequest } from "@trunkline/model
 import type { Journal, JournalMove } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
+import { cleanUpDisks } from "./copy/clean-up-disks.ts";
 import { settleInterrupted } from "./copy/transfer-and-verify.ts";
 import { interruptedMove } from "../state/unfinished-moves.ts";
 import type { InterruptedMove, UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import { runManagedMove } from "./managed/run-managed.ts";
+import { reportOf } from "./report.ts";
 
 const limits = {
   /** Delay before both hosts are asked again. When a host reconnects, its moves are due at once. */
@@ -52,12 +54,30 @@ export class SettleController {
     const unread = { request, state: initialState(request.driver), report: null, createdAt: "", changedAt: "" };
     try {
       const move = await journal.findMove(id);
-      if (move !== undefined && !isOver(move.state))
+      if (move !== undefined && !isReported(move))
         unfinished.interrupted.set(id, { ...interruptedMove(move), againAtMs });
     } catch (error) {
       moveEvents.warn(`could not read the journal: ${messageOf(error)}`, request);
       unfinished.interrupted.set(id, { ...interruptedMove(unread), againAtMs });
     }
+  }
+
+  /**
+   * Handles the disk files of a move that is over, and writes its report.
+   * @param mayRemove false if the hosts of the move are not those of this cluster.
+   */
+  async addMissingReport(
+    { request, state, predicted }: Pick<InterruptedMove, "request" | "state" | "predicted">,
+    mayRemove: boolean,
+  ): Promise<MoveReport> {
+    const { world, journal, fileLeft } = this.#options;
+    const after =
+      mayRemove || state.phase === "completed"
+        ? await cleanUpDisks(world, journal, request, { state, volumes: new Map() }, fileLeft)
+        : [];
+    const report = reportOf({ request, checks: [], predicted, state, after });
+    await journal.addReport(request.id, report);
+    return report;
   }
 
   hostCameBack(host: HostName): void {
@@ -99,24 +119,29 @@ export class SettleController {
   }
 
   async #ask(move: InterruptedMove): Promise<boolean> {
-    const { world, journal, moveEvents, onReport, fileLeft, leave } = this.#options;
-    const { request, predicted } = move;
+    const { journal, moveEvents, onReport } = this.#options;
+    const { request } = move;
     // The journal may be newer than the state in memory.
-    const state = (await journal.findMove(request.id))?.state ?? move.state;
-    if (isOver(state)) return true;
+    const stored = await journal.findMove(request.id);
+    if (stored !== undefined && isReported(stored)) return true;
+    move.state = stored?.state ?? move.state;
+    const report = await (isOver(move.state) ? this.addMissingReport(move, true) : this.#resume(move));
+    move.state = (await journal.findMove(request.id))?.state ?? move.state;
+    moveEvents.report(report, request);
+    onReport(report, request);
+    return report.outcome !== "unsettled";
+  }
+
+  async #resume({ request, state, predicted, cancel: { signal: cancel } }: InterruptedMove): Promise<MoveReport> {
+    const { world, journal, moveEvents, fileLeft, leave } = this.#options;
     const observer = { ...moveEvents.observerOf(request, () => undefined), fileLeft };
     observer.remark(
       `the migration ${request.id} of ${request.vmName} was interrupted in the phase ${state.phase}; checking ${request.manager === undefined ? "both hosts" : "its task"}`,
     );
-    const cancel = move.cancel.signal;
     const run = { world, journal, observer, cancel, leave, request, checks: [], predicted };
-    const report = await (request.manager === undefined
+    return await (request.manager === undefined
       ? settleInterrupted(world, journal, { request, state, predicted }, observer, { cancel, leave })
       : runManagedMove(run, state, { kind: "restarted" }));
-    move.state = (await journal.findMove(request.id))?.state ?? state;
-    moveEvents.report(report, request);
-    onReport(report, request);
-    return report.outcome !== "unsettled";
   }
 
   async #beginsAttempt(move: InterruptedMove): Promise<boolean> {
@@ -139,3 +164,5 @@ export class SettleController {
     return JSON.stringify(states.map((state) => (state.kind === "unreachable" ? state.kind : state)));
   }
 }
+
+const isReported = ({ state, report }: JournalMove): boolean => isOver(state) && report !== null;

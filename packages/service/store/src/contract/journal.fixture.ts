@@ -67,6 +67,17 @@ export function journalSuite(create: NewDatabase): void {
       expect(await ids({ limit: 9, isOver: true })).toEqual(["a"]);
     });
 
+    it("drops the report of an unknown result when the migration ends", async () => {
+      const { journal } = opened.store;
+      const request = requestOf("a");
+      await journal.addMove(request, queued);
+      await journal.addReport(request.id, { ...reportFor(request), outcome: "unsettled" });
+      await journal.append(request.id, { kind: "start" }, started);
+      expect((await journal.findMove(request.id))?.report?.outcome).toBe("unsettled");
+      await journal.append(request.id, { kind: "cancel-requested" }, { phase: "cancelled" });
+      expect(await journal.unreported()).toMatchObject([{ request, report: null }]);
+    });
+
     it("changes only waiting migrations", async () => {
       await opened.store.journal.addMove(requestOf("a"), queued);
       const changed = requestOf("a", { source: hostName("h7"), asked: { ...requestOf("a").asked, priority: 50 } });

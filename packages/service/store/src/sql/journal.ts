@@ -82,10 +82,12 @@ export class SqlJournal implements Journal {
     await this.#events.write(function* (log) {
       const move = yield* moveOf(id);
       const { request } = move;
+      // Without this, a process that dies before the final report would leave the result unknown for good.
+      const outdated = isOver(state) && move.report?.outcome === "unsettled" ? { report: null } : {};
       yield* run(
         sqlOf
           .updateTable("move")
-          .set({ state: JSON.stringify(state), is_over: Number(isOver(state)), changed_at: at })
+          .set({ state: JSON.stringify(state), is_over: Number(isOver(state)), changed_at: at, ...outdated })
           .where("id", "=", id),
       );
       yield* run(transition(id, event, state, at));
