@@ -679,6 +679,7 @@ export class Service implements ControlPlane {
       if (cluster.isOpen) this.#observed([]);
     });
     queue.freed.listen(() => this.#pumpPlans());
+    queue.freed.listen(() => definitions.migrationEnded());
     diskQueue.changed.listen(() => {
       queue.pump();
       this.#pumpPlans();

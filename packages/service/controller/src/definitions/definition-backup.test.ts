@@ -34,6 +34,7 @@ interface Scene {
   shell: Partial<ShellResult> | undefined;
   /** The state during the read of a VM that the snapshot shows as active. */
   state?: { readonly power: string; readonly reason: string };
+  duringRead?: () => Promise<void>;
 }
 
 const defaultScene: Scene = {
@@ -58,6 +59,7 @@ async function opened(lostWith?: HostName): Promise<Round> {
     hypervisor: (host: string) => ({
       storedDefinition: async () => {
         readHosts.push(host);
+        await scene.duringRead?.();
         const definition = {
           isAutostarted: true,
           description: diskless,
@@ -124,6 +126,12 @@ test("a definition is read again after an external snapshot, which libvirt does 
   expect(await round()).toEqual([]);
   expect(await round({ image: "/srv/web.before-update" })).toEqual(["h1"]);
   expect(await round({ image: "/srv/web.before-update" })).toEqual([]);
+});
+
+test("a definition is read again after an internal snapshot that was taken during its read", async () => {
+  const round = await opened();
+  const duringRead = async (): Promise<void> => await round.heard(h1, { kind: "resumed", vm: web, byMigration: false });
+  expect([await round({ duringRead }), await round(), await round()]).toEqual([["h1"], ["h1"], []]);
 });
 
 test("of several copies of a VM, the definition of the running one is stored, and later that of the one that ran last", async () => {

@@ -49,13 +49,21 @@ const limits = {
 
 type AskedWorld = Pick<World, "inventory" | "hypervisor" | "files" | "firmware" | "processes" | "clock">;
 
+/** What migrations will still change without an event of libvirt. */
+export interface PendingChanges {
+  /** VMs whose migration will turn autostart on at its target. */
+  readonly autostart: readonly VmId[];
+  /** VMs whose snapshots a migration has yet to restore. */
+  readonly snapshots: readonly VmId[];
+}
+
 export class DefinitionBackup {
   readonly #world: AskedWorld;
   readonly #store: Definitions;
   readonly #folders: SharedFolders;
   readonly #imagePoll: ImagePoll;
   readonly #lostWith: (vm: VmId) => HostName | undefined;
-  readonly #bringAutostart: () => Promise<readonly VmId[]>;
+  readonly #pending: () => Promise<PendingChanges>;
   readonly second: SecondDefinitions;
   /** Emitted when a running VM is found to use other images. */
   readonly imagesChanged = new Signal<Pick<VmObservation, "id" | "host">>();
@@ -65,6 +73,10 @@ export class DefinitionBackup {
   readonly #read = new Set<VmId>();
   /** VMs whose definition must be read again, with the number of the last event from each host. */
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
+  /** The number of the last event that asked for another read of a VM. */
+  readonly #askedAgain = new Map<VmId, number>();
+  /** VMs that were read while a migration had their snapshots. */
+  readonly #withoutSnapshots = new Set<VmId>();
   #events = 0;
   /** The host from which each VM has migrated since its last read. */
   readonly #departed = new Map<VmId, HostName>();
@@ -84,20 +96,19 @@ export class DefinitionBackup {
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
   #wakeUp = new AbortController();
 
-  /** @param bringAutostart returns the VMs whose unfinished migration will turn autostart on at its target. */
   constructor(
     world: AskedWorld,
     store: Definitions,
     lostWith: (vm: VmId) => HostName | undefined = () => undefined,
     second = new SecondDefinitions(world),
-    bringAutostart: () => Promise<readonly VmId[]> = async () => [],
+    pending: () => Promise<PendingChanges> = async () => ({ autostart: [], snapshots: [] }),
   ) {
     this.#world = world;
     this.#store = store;
     this.#lostWith = lostWith;
     this.#folders = new SharedFolders(world, store);
     this.#imagePoll = new ImagePoll(world);
-    this.#bringAutostart = bringAutostart;
+    this.#pending = pending;
     this.second = second;
   }
 
@@ -191,6 +202,12 @@ export class DefinitionBackup {
   /** Reads the host's definitions soon. Otherwise, the host could fail again before the next round. */
   hostCameBack(): void {
     this.#wake();
+  }
+
+  /** Call this when a migration may have restored snapshots. */
+  migrationEnded(): void {
+    for (const vm of this.#withoutSnapshots) this.#readAgain(vm);
+    this.#withoutSnapshots.clear();
   }
 
   /** Reads the definition of a running VM, and tests new folders of disks, without waiting for the next round. */
@@ -355,6 +372,7 @@ export class DefinitionBackup {
   #readAgain(vm: VmId): void {
     this.#read.delete(vm);
     this.#wake();
+    this.#askedAgain.set(vm, this.#events);
   }
 
   #wake(): void {
@@ -385,8 +403,7 @@ export class DefinitionBackup {
   async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
     const read: BackedUpVm[] = [];
     const events = this.#events;
-    // libvirt sends no event when the migration turns autostart on, and the host may fail before the next read.
-    const autostarted = await this.#bringAutostart();
+    const pending = await this.#notePending(vms);
     for (const vm of silentLast(vms, this.#silent).slice(0, limits.definitionsAtOnce)) {
       const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
       const kept = await this.#readVm(vm, bounded).catch(() => null);
@@ -397,9 +414,12 @@ export class DefinitionBackup {
         break;
       }
       this.#silent.delete(vm.id);
-      if (kept !== undefined) read.push(autostarted.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
+      // The host may fail between the change of autostart and the next read.
+      if (kept !== undefined) read.push(pending.autostart.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
     }
     if (read.length === 0) return;
+    // A migration may have begun during the reads.
+    await this.#notePending(vms);
     const unidentified = new Set(this.#world.files(host) === undefined ? [] : read.filter(hasUnidentifiedImage));
     const completed = async (kept: BackedUpVm): Promise<BackedUpVm> =>
       unidentified.has(kept) ? withKnownImages(kept, await this.#store.find(kept.vm)) : kept;
@@ -414,13 +434,22 @@ export class DefinitionBackup {
       if (unidentified.has(kept)) {
         this.#read.delete(vm);
         this.#silent.add(vm);
-      } else this.#read.add(vm);
+      } else if ((this.#askedAgain.get(vm) ?? 0) <= events) {
+        this.#askedAgain.delete(vm);
+        this.#read.add(vm);
+      }
       this.#entries?.set(vm, { vm, name, host, readAt });
       // A change during the read may be newer than the result.
       if ([...(this.#changed.get(vm)?.values() ?? [])].some((event) => event > events)) continue;
       this.#changed.delete(vm);
       if (this.#recorded.delete(vm)) await this.#store.removeDiskChange(vm);
     }
+  }
+
+  async #notePending(vms: readonly VmObservation[]): Promise<PendingChanges> {
+    const pending = await this.#pending();
+    for (const { id } of vms) if (pending.snapshots.includes(id)) this.#withoutSnapshots.add(id);
+    return pending;
   }
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {

@@ -12,6 +12,7 @@ import type {
 import type { HypervisorEvent, Store, World, ServiceLog } from "@trunkline/ports";
 import type { Failover } from "../failover/failover.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
+import type { PendingChanges } from "../definitions/definition-backup.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 
@@ -32,10 +33,15 @@ export class VmDefinitions {
   constructor(options: VmDefinitionsOptions) {
     this.#options = options;
     const { world, store, failover, second } = options;
-    const bringAutostart = async (): Promise<readonly VmId[]> =>
-      (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : []));
+    const pending = async (): Promise<PendingChanges> => {
+      const [moves, carried] = await Promise.all([store.journal.unfinished(), store.journal.carried()]);
+      return {
+        autostart: moves.flatMap(({ request }) => (request.autostart === true ? [request.vm] : [])),
+        snapshots: carried.flatMap(({ vm, snapshots }) => (snapshots.length > 0 ? [vm] : [])),
+      };
+    };
     const lostWith = (vm: VmId): HostName | undefined => failover.mayBeLostWith(vm);
-    this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, bringAutostart);
+    this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, pending);
   }
 
   get imagesChanged(): DefinitionBackup["imagesChanged"] {
@@ -79,6 +85,10 @@ export class VmDefinitions {
 
   hostCameBack(): void {
     this.#definitions.hostCameBack();
+  }
+
+  migrationEnded(): void {
+    this.#definitions.migrationEnded();
   }
 
   async definitions(): Promise<readonly KeptDefinitionEntry[]> {
