@@ -101,7 +101,9 @@ describe.skipIf(!isRoot)("the service", () => {
       await until(async () => (await recorded()).every(({ report }) => report !== null));
       const histories = (await recorded()).filter(({ request }) => ids.includes(request.id));
       expect(histories).toHaveLength(requestCount);
-      for (const { report } of histories) expect(["completed", "cancelled", "refused"]).toContain(report?.outcome);
+      const expected: readonly unknown[] = ["completed", "cancelled", "refused"];
+      const others = histories.filter(({ report }) => !expected.includes(report?.outcome));
+      expect(others.map(({ report }) => [report?.outcome, report?.failure, report?.measured?.phases])).toEqual([]);
       const refused = histories.filter(({ report }) => report?.outcome === "refused");
       for (const { report } of refused) expect(report?.failure?.message).toMatch(/\S/);
       expect(refused.map(({ report }) => report?.checks.find(isBlocking)?.rule)).toContain("memory-fits");
