@@ -418,7 +418,8 @@ class Run {
 }
 
 /** A VM that was switched without a pause, and then lost its emulator. Only a person can choose the image. */
-const isInDoubt = ({ state, request }: JournalDiskMove): boolean => state.phase === "unsettled" && !request.pause;
+const isInDoubt = ({ state, request }: JournalDiskMove): boolean =>
+  state.phase === "unsettled" && state.needsPerson === true && !request.pause;
 
 /** Other disk moves of such a VM wait, too. */
 const mayWait = (move: JournalDiskMove, doubtful: ReadonlySet<string>): boolean =>
