@@ -75,7 +75,7 @@ export class DefinitionBackup {
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
   /** The number of the last event that asked for another read of a VM. */
   readonly #askedAgain = new Map<VmId, number>();
-  /** VMs that were read while a migration had their snapshots. */
+  /** VMs that were read before a migration had restored their snapshots. */
   readonly #withoutSnapshots = new Set<VmId>();
   #events = 0;
   /** The host from which each VM has migrated since its last read. */

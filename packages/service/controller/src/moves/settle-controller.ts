@@ -63,8 +63,8 @@ export class SettleController {
   }
 
   /**
-   * Handles the disk files of a move that is over, and writes its report.
-   * @param mayRemove false if the hosts of the move are not those of this cluster.
+   * Removes or lists the disk files that a finished migration has left, and writes its report.
+   * @param mayRemove false for a migration of another cluster, whose files must stay.
    */
   async addMissingReport(
     { request, state, predicted }: Pick<InterruptedMove, "request" | "state" | "predicted">,

@@ -82,7 +82,7 @@ export class SqlJournal implements Journal {
     await this.#events.write(function* (log) {
       const move = yield* moveOf(id);
       const { request } = move;
-      // Without this, a process that dies before the final report would leave the result unknown for good.
+      // Without this, a process that dies before the final report would leave the result unknown forever.
       const outdated = isOver(state) && move.report?.outcome === "unsettled" ? { report: null } : {};
       yield* run(
         sqlOf
