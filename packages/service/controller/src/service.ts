@@ -679,7 +679,6 @@ export class Service implements ControlPlane {
       if (cluster.isOpen) this.#observed([]);
     });
     queue.freed.listen(() => this.#pumpPlans());
-    queue.freed.listen(() => definitions.migrationEnded());
     diskQueue.changed.listen(() => {
       queue.pump();
       this.#pumpPlans();

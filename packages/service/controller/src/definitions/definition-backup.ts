@@ -3,6 +3,7 @@
  */
 import { TrunklineError, grouped, messageOf } from "@trunkline/model";
 import type {
+  CarriedDescriptions,
   HostName,
   ImagesOfRun,
   KeptDefinitionEntry,
@@ -19,6 +20,7 @@ import { SharedFolders } from "../facts/disks/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disks/disk-identity.ts";
 import { backupOf } from "./backup-record.ts";
+import { withCarried } from "./carried-snapshots.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
 import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
@@ -52,9 +54,9 @@ type AskedWorld = Pick<World, "inventory" | "hypervisor" | "files" | "firmware" 
 /** What migrations will still change without an event of libvirt. */
 export interface PendingChanges {
   /** VMs whose migration will turn autostart on at its target. */
-  readonly autostart: readonly VmId[];
-  /** VMs whose snapshots a migration has yet to restore. */
-  readonly snapshots: readonly VmId[];
+  readonly autostart: () => Promise<readonly VmId[]>;
+  /** The snapshots that migrations have yet to restore. */
+  readonly carried: () => Promise<readonly CarriedDescriptions[]>;
 }
 
 export class DefinitionBackup {
@@ -63,7 +65,7 @@ export class DefinitionBackup {
   readonly #folders: SharedFolders;
   readonly #imagePoll: ImagePoll;
   readonly #lostWith: (vm: VmId) => HostName | undefined;
-  readonly #pending: () => Promise<PendingChanges>;
+  readonly #pending: PendingChanges;
   readonly second: SecondDefinitions;
   /** Emitted when a running VM is found to use other images. */
   readonly imagesChanged = new Signal<Pick<VmObservation, "id" | "host">>();
@@ -75,8 +77,6 @@ export class DefinitionBackup {
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
   /** The number of the last event that asked for another read of a VM. */
   readonly #askedAgain = new Map<VmId, number>();
-  /** VMs that were read before a migration had restored their snapshots. */
-  readonly #withoutSnapshots = new Set<VmId>();
   #events = 0;
   /** The host from which each VM has migrated since its last read. */
   readonly #departed = new Map<VmId, HostName>();
@@ -101,7 +101,7 @@ export class DefinitionBackup {
     store: Definitions,
     lostWith: (vm: VmId) => HostName | undefined = () => undefined,
     second = new SecondDefinitions(world),
-    pending: () => Promise<PendingChanges> = async () => ({ autostart: [], snapshots: [] }),
+    pending: PendingChanges = { autostart: async () => [], carried: async () => [] },
   ) {
     this.#world = world;
     this.#store = store;
@@ -202,12 +202,6 @@ export class DefinitionBackup {
   /** Reads the host's definitions soon. Otherwise, the host could fail again before the next round. */
   hostCameBack(): void {
     this.#wake();
-  }
-
-  /** Call this when a migration may have restored snapshots. */
-  migrationEnded(): void {
-    for (const vm of this.#withoutSnapshots) this.#readAgain(vm);
-    this.#withoutSnapshots.clear();
   }
 
   /** Reads the definition of a running VM, and tests new folders of disks, without waiting for the next round. */
@@ -403,7 +397,8 @@ export class DefinitionBackup {
   async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
     const read: BackedUpVm[] = [];
     const events = this.#events;
-    const pending = await this.#notePending(vms);
+    const autostarted = await this.#pending.autostart();
+    let before = await this.#pending.carried();
     for (const vm of silentLast(vms, this.#silent).slice(0, limits.definitionsAtOnce)) {
       const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
       const kept = await this.#readVm(vm, bounded).catch(() => null);
@@ -414,12 +409,12 @@ export class DefinitionBackup {
         break;
       }
       this.#silent.delete(vm.id);
-      // The host may fail between the change of autostart and the next read.
-      if (kept !== undefined) read.push(pending.autostart.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
+      // A migration may have removed or restored snapshots during the read.
+      const after = await this.#pending.carried();
+      if (kept !== undefined) read.push(withPending(kept, autostarted, [...before, ...after]));
+      before = after;
     }
     if (read.length === 0) return;
-    // A migration may have begun during the reads.
-    await this.#notePending(vms);
     const unidentified = new Set(this.#world.files(host) === undefined ? [] : read.filter(hasUnidentifiedImage));
     const completed = async (kept: BackedUpVm): Promise<BackedUpVm> =>
       unidentified.has(kept) ? withKnownImages(kept, await this.#store.find(kept.vm)) : kept;
@@ -444,12 +439,6 @@ export class DefinitionBackup {
       this.#changed.delete(vm);
       if (this.#recorded.delete(vm)) await this.#store.removeDiskChange(vm);
     }
-  }
-
-  async #notePending(vms: readonly VmObservation[]): Promise<PendingChanges> {
-    const pending = await this.#pending();
-    for (const { id } of vms) if (pending.snapshots.includes(id)) this.#withoutSnapshots.add(id);
-    return pending;
   }
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
@@ -524,6 +513,21 @@ export class DefinitionBackup {
     if (!this.#unreadCopies.has(copy)) this.#wake();
     this.#unreadCopies.add(copy);
   }
+}
+
+/** Adds what migrations will still change, because the host may fail before the next read. */
+function withPending(
+  kept: BackedUpVm,
+  autostarted: readonly VmId[],
+  carried: readonly CarriedDescriptions[],
+): BackedUpVm {
+  const own = carried.filter(({ vm }) => vm === kept.vm);
+  const snapshots = withCarried(kept.host, kept.snapshots ?? [], own);
+  return {
+    ...kept,
+    ...(autostarted.includes(kept.vm) ? { isAutostarted: true } : {}),
+    ...(snapshots.length === 0 ? {} : { snapshots }),
+  };
 }
 
 const upAmong = (hosts: Snapshot["hosts"]): ReadonlySet<HostName> =>

@@ -5,6 +5,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
+import { renamedSnapshot } from "./carried-snapshots.ts";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
@@ -127,9 +128,7 @@ export async function defineFromBackup(
   await putVariables(world.firmware(target), target, kept, signal);
   await hypervisor.define(withNewPasswords(kept.xml, world.random), signal, renames);
   if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
-  const snapshots = kept.snapshots?.map((snapshot) =>
-    renames === undefined ? snapshot : { ...snapshot, renames: [renames] },
-  );
+  const snapshots = kept.snapshots?.map((snapshot) => renamedSnapshot(snapshot, renames));
   // The VM can run without the descriptions, and the failed host keeps its own ones.
   await restoreSnapshots(world, { ...kept, snapshots }, target, signal).catch(() => undefined);
   return before !== undefined;

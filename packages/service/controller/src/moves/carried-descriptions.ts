@@ -7,6 +7,7 @@ import type { Known } from "@trunkline/migration";
 import { TrunklineError, commandLine, countText, messageOf } from "@trunkline/model";
 import type { CarriedDescriptions, CheckResult, HostName, MoveRequest, VmDescription, VmId } from "@trunkline/model";
 import type { Hypervisor, Journal, ReadSnapshot, World } from "@trunkline/ports";
+import { hasDataOn, joined, namedFor } from "../definitions/carried-snapshots.ts";
 import { moveLimits } from "./limits.ts";
 
 /** Includes the console passwords, which the journal does not contain. */
@@ -63,23 +64,6 @@ export async function noteDescriptions(
   for (const { move } of earlier) if (move !== id) await journal.removeCarried(move);
   return held;
 }
-
-/**
- * Later lists replace descriptions of the same name. They come first, because a host that lacks a snapshot has none of
- * its descendants.
- */
-function joined<Item extends { readonly name: string }>(lists: readonly (readonly Item[])[]): readonly Item[] {
-  const [newest = [], ...older] = lists.toReversed();
-  const names = new Set(newest.map(({ name }) => name));
-  const others = older.flat().filter(({ name }) => !names.has(name) && names.add(name));
-  return [...newest, ...others];
-}
-
-/** A VM that is no longer on the source has the names of the migration's target. */
-const namedFor = (host: HostName, { source, renames }: CarriedDescriptions, snapshot: ReadSnapshot): ReadSnapshot =>
-  host === source || renames === undefined
-    ? snapshot
-    : { ...snapshot, renames: [...(snapshot.renames ?? []), renames] };
 
 const withoutPasswords = (held: HeldDescriptions): CarriedDescriptions => ({
   ...held,
@@ -143,8 +127,8 @@ async function putBack(
   held: HeldDescriptions,
   signal: AbortSignal,
 ): Promise<Remaining & { readonly checks: readonly CheckResult[] }> {
-  const { vm, vmName, source, onSourceOnly } = held;
-  const wanted = held.snapshots.filter(({ name }) => host.host === source || !onSourceOnly.includes(name));
+  const { vm, vmName } = held;
+  const wanted = held.snapshots.filter(({ name }) => hasDataOn(host.host, held, name));
   const snapshots = await addMissing(wanted, {
     list: async () => (await host.snapshots?.(vm, signal)) ?? [],
     add: async (snapshot, found) => {

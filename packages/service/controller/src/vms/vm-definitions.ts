@@ -33,12 +33,10 @@ export class VmDefinitions {
   constructor(options: VmDefinitionsOptions) {
     this.#options = options;
     const { world, store, failover, second } = options;
-    const pending = async (): Promise<PendingChanges> => {
-      const [moves, carried] = await Promise.all([store.journal.unfinished(), store.journal.carried()]);
-      return {
-        autostart: moves.flatMap(({ request }) => (request.autostart === true ? [request.vm] : [])),
-        snapshots: carried.flatMap(({ vm, snapshots }) => (snapshots.length > 0 ? [vm] : [])),
-      };
+    const pending: PendingChanges = {
+      autostart: async () =>
+        (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : [])),
+      carried: async () => await store.journal.carried(),
     };
     const lostWith = (vm: VmId): HostName | undefined => failover.mayBeLostWith(vm);
     this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, pending);
@@ -85,10 +83,6 @@ export class VmDefinitions {
 
   hostCameBack(): void {
     this.#definitions.hostCameBack();
-  }
-
-  migrationEnded(): void {
-    this.#definitions.migrationEnded();
   }
 
   async definitions(): Promise<readonly KeptDefinitionEntry[]> {
