@@ -89,6 +89,8 @@ export class DefinitionBackup {
   readonly #autostarted = new Set<VmId>();
   /** The disks of VMs at their last read. */
   readonly #disks = new Map<VmId, readonly VmDisk[]>();
+  /** The copies in the snapshot of the last round, as `VM HOST`. */
+  #copies: ReadonlySet<string> = new Set();
   /** The stopped copies of each VM in the last round. */
   #stopped: ReadonlyMap<VmId, readonly VmObservation[]> = new Map();
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
@@ -130,7 +132,7 @@ export class DefinitionBackup {
     }
   }
 
-  /** Notices external snapshots between two rounds. @param isWanted false while nothing would restart a VM. */
+  /** Notices external snapshots and new copies between two rounds. @param isWanted false while nothing would restart a VM. */
   async watchImages(
     snapshot: () => Snapshot,
     isWanted: () => boolean,
@@ -138,8 +140,10 @@ export class DefinitionBackup {
     signal: AbortSignal,
   ): Promise<void> {
     const poll = async (): Promise<void> => {
-      if (isWanted())
-        await withOwnSignal(signal, async (own) => await this.#findSilentChanges(snapshot(), "changed", own));
+      if (!isWanted()) return;
+      // The round after an event misses a new copy if the survey of its host takes longer.
+      if (snapshot().vms.some(({ id, host }) => !this.#copies.has(`${id} ${host}`))) this.#wake();
+      await withOwnSignal(signal, async (own) => await this.#findSilentChanges(snapshot(), "changed", own));
     };
     const pauseMs = (): number =>
       isWanted()
@@ -223,6 +227,7 @@ export class DefinitionBackup {
   }
 
   async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
+    this.#copies = copiesIn(vms);
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
     const up = upAmong(hosts);
@@ -268,7 +273,7 @@ export class DefinitionBackup {
       vms.flatMap(({ id, power, reason }) => (power === "shutoff" || reason === "migration" ? [] : [id])),
     );
     const areAllUp = hosts.every(({ name }) => up.has(name));
-    const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
+    const copies = copiesIn(vms);
     const stopped = grouped(
       vms.filter(({ power }) => power === "shutoff"),
       ({ id }) => id,
@@ -529,6 +534,8 @@ function withPending(
     ...(snapshots.length === 0 ? {} : { snapshots }),
   };
 }
+
+const copiesIn = (vms: Snapshot["vms"]): ReadonlySet<string> => new Set(vms.map(({ id, host }) => `${id} ${host}`));
 
 const upAmong = (hosts: Snapshot["hosts"]): ReadonlySet<HostName> =>
   new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
