@@ -125,7 +125,10 @@ export class OutsiderJudge {
     for (const { id } of this.#cluster.vms) {
       const stop = this.fates.stopOf(id);
       const isHidden = copies.some((copy) => copy.vm.id === id && !isSeenActive(copy));
-      if (isHidden || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
+      // Maintenance does not choose between two copies. The one that is left may be older than the disks.
+      const hasLeftCopy =
+        stop?.cause === "orderly" && stop.hostDown !== undefined && copies.some((copy) => copy.vm.id === id);
+      if (isHidden || hasLeftCopy || (stop !== undefined && !isKnownAsPlanned(stop, limits.alarmBeforeHostMs)))
         this.#troubleMs.set(id, nowMs);
     }
     for (const stop of this.#quickReboots) {

@@ -229,6 +229,8 @@ function judge(before: Reconciling, answers: HostAnswers): Step {
       return announce({ attempt, alarm: state.alarm, note: noteOf(state.cause) });
     case "stayed":
       return endOn(state, "source");
+    case "started-on-target":
+      return endOn(state, "target", verdict.why);
     case "nowhere":
       if (source.kind === "present" && source.hasShutDown === true && !state.mayRunOnTarget && !state.ranOnTarget)
         return to({ phase: "cancelled", isGuestOff: true });

@@ -130,6 +130,9 @@ const decisions: typeof runs = [
   ["(running/1, running/2): unclear", "running/booted", "running/migrated", "stuck"],
   ["(running/5, running/2): a person resumed it", "running/unpaused", "running/migrated", "stuck"],
   ["(none, paused by a person)", "absent", "paused/user", "moved"],
+  ["(none, a second copy that a person has paused)", "shutoff/other", "paused/user", "nowhere", neverOnTarget],
+  ["(none, started by a person)", "shutoff/other", "running/booted", "started-on-target", neverOnTarget],
+  ["(none, migrated by another client)", "absent", "running/migrated", "moved", neverOnTarget],
   ["(none, another state)", "absent", "other/other", "wait"],
   ["(running, our transfer is still active)", "running/booted+migration-out", "absent", "wait", ours],
   ["(starting, none)", "paused/starting-up", "absent", "wait"],
@@ -224,7 +227,7 @@ const invariants: Readonly<Record<string, Invariant>> = {
 
   "a final verdict leaves at most one running copy": (source, target, _context, verdict) => {
     if (verdict.kind === "stayed") return !isRunning(target);
-    if (verdict.kind === "moved") return !isRunning(source);
+    if (verdict.kind === "moved" || verdict.kind === "started-on-target") return !isRunning(source);
     if (verdict.kind !== "nowhere") return true;
     return (
       !isRunning(source) && (!isRunning(target) || (target.kind === "present" && target.reason === "postcopy-failed"))

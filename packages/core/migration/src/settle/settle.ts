@@ -19,6 +19,8 @@ export type SettleVerdict =
   | { readonly kind: "stayed"; readonly why: string }
   /** The VM runs on the target. The source has no copy. */
   | { readonly kind: "moved"; readonly why: string }
+  /** The same, but this migration has not brought it there. The source keeps its definition and its disks. */
+  | { readonly kind: "started-on-target"; readonly why: string }
   /** The target runs the VM: destroy the copy on the source. `alarm`: both copies were running. */
   | { readonly kind: "release-source"; readonly why: string; readonly alarm: boolean }
   | { readonly kind: "resume-source"; readonly why: string }
@@ -57,13 +59,13 @@ export function settle(source: DomainState, target: DomainState, context: Settle
   }
   if (source.kind === "present" && source.hasShutDown === true && !holdsVm(target))
     return { kind: "nowhere", why: "the guest shut down during the migration, and the VM is off on the source" };
-  if (!holdsVm(source)) return withoutSource(target);
+  if (!holdsVm(source)) return withoutSource(target, context);
   if (source.power === "running") return withLiveSource(source, target, context);
   if (source.power === "paused") return withPausedSource(source, target, context);
   return { kind: "stuck", why: `the source reports the unexpected state "${source.power}"` };
 }
 
-function withoutSource(target: Answer): SettleVerdict {
+function withoutSource(target: Answer, { mayRunOnTarget }: SettleContext): SettleVerdict {
   if (!holdsVm(target)) return { kind: "nowhere", why: "neither host has a running copy: the QEMU process is gone" };
   if (target.reason === "postcopy-failed")
     return {
@@ -72,11 +74,17 @@ function withoutSource(target: Answer): SettleVerdict {
     };
   if (target.reason === "postcopy")
     return { kind: "wait", why: "the target runs the VM in post-copy and has not reported the last page" };
-  if (target.power === "running")
-    return { kind: "moved", why: "the VM runs on the target, and the source has no copy" };
   if (isWaitingCopy(target)) return { kind: "wait", why: "the source is gone, and the target's copy is still waiting" };
+  const mayHaveArrived = mayRunOnTarget || target.reason === "migrated";
+  const stranger = `the source has no copy, and the ${target.power} copy on the target did not arrive by this migration`;
+  if (target.power === "running")
+    return mayHaveArrived
+      ? { kind: "moved", why: "the VM runs on the target, and the source has no copy" }
+      : { kind: "started-on-target", why: stranger };
   if (target.power === "paused")
-    return { kind: "moved", why: `the VM is paused on the target (${target.reason}), and the source has no copy` };
+    return mayHaveArrived
+      ? { kind: "moved", why: `the VM is paused on the target (${target.reason}), and the source has no copy` }
+      : { kind: "nowhere", why: stranger };
   return { kind: "wait", why: `the target reports the state "${target.power}", and the source has no copy` };
 }
 
