@@ -62,8 +62,8 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
     return report;
   }
 
-  /** Counts the numbered pings without an answer, at a rate that the guest can answer. */
-  async function lostPings(work: () => Promise<MoveReport>): Promise<number> {
+  /** Lists the numbered pings without an answer, at a rate that the guest can answer. The slowest one marks the pause. */
+  async function lostPings(work: () => Promise<MoveReport>): Promise<readonly string[]> {
     await hosts.lab.on(
       "adm",
       `ping -i 0.1 ${addressOf(web1, nic)} >/run/pings 2>&1 </dev/null & echo $! >/run/ping.pid`,
@@ -71,8 +71,13 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
     const { measured } = await work();
     expect(measured?.framesHandedOver).toBeGreaterThan(0);
     const answers = await hosts.lab.on("adm", "sleep 3; kill $(cat /run/ping.pid); cat /run/pings");
-    const numbers = new Set([...answers.matchAll(/bytes from .* icmp_seq=(\d+)/g)].map(([, number]) => Number(number)));
-    return Math.max(...numbers) - Math.min(...numbers) + 1 - numbers.size;
+    const replies = [...answers.matchAll(/bytes from .* icmp_seq=(\d+) .* time=([\d.]+)/g)];
+    const numbers = new Set(replies.map(([, number]) => Number(number)));
+    const slowest = replies.reduce((one, other) => (Number(other[2]) > Number(one[2]) ? other : one));
+    const [first, last] = [Math.min(...numbers), Math.max(...numbers)];
+    return Array.from({ length: last - first }, (_, at) => first + at)
+      .filter((number) => !numbers.has(number))
+      .map((number) => `migration ${migrated}: ping ${number} of ${last}; ping ${slowest[1]} took ${slowest[2]} ms`);
   }
 
   const vhostThreadsOn = async (host: Host): Promise<number> =>
@@ -180,9 +185,9 @@ describe.runIf(process.getuid?.() === 0)("KVM guests", { timeout: completeHostsM
 
   test(`the guest loses no packet, and finds no wrong page or record after ${migrations} migrations`, async () => {
     await admin.startController();
-    const lost: number[] = [];
-    for (let left = migrations - migrated; left > 0; left -= 1) lost.push(await lostPings(migrate));
-    expect(lost).toEqual(lost.map(() => 0));
+    const lost: string[] = [];
+    for (let left = migrations - migrated; left > 0; left -= 1) lost.push(...(await lostPings(migrate)));
+    expect(lost).toEqual([]);
     expect(await hosts.lab.on(home, "virsh list --name")).toBe("web1");
     await expectIntact();
   });

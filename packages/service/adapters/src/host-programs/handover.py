@@ -24,6 +24,8 @@ MOST_BYTES, MOST_FRAMES = 4 << 20, 10000
 CHEAP_FRAMES, CHEAP_BYTES, NEAR_S = 2000, 20 << 20, 5
 # At its stop, QEMU may discard one frame of each queue and hold another (net_vm_change_state_handler, tap_send).
 REPEATED_FRAMES, REPEATED_S = 2, 2
+# A tap's usual queue has room for this many broadcasts and as many frames of the source.
+FEW_FRAMES = 200
 POLL_S, QUIET_S = 0.02, 0.25
 DRAIN_S = 0.5
 
@@ -121,6 +123,7 @@ class Source:
             return {"missed": self.skipped + len(self.outbox)}
 
     def pump(self) -> None:
+        taken_before = self.taken
         for nic, capture in enumerate(self.captures):
             if self.allowed_bytes == 0:
                 capture.forget_read()
@@ -137,8 +140,8 @@ class Source:
             nic, frame = self.outbox.popleft()
             self.sent_bytes += len(frame)
             frames.append((nic, base64.b64encode(frame).decode()))
-        if frames:
-            emit(frames=frames)
+        if frames or taken_before <= FEW_FRAMES < self.taken:
+            emit(frames=frames, isBusy=self.taken > FEW_FRAMES)
 
     def watch(self) -> None:
         counted_at, counted = time.monotonic(), (0, 0)
@@ -168,12 +171,13 @@ class Target:
         self.indexes = [socket.if_nametoindex(tap) for tap in taps]
         for wire, tap in zip(self.wires, taps):
             wire.bind((tap, 0))
+        self.captures = [Capture(tap) for tap in taps]
         self.lengths: List[int] = []
         self.given = self.refused = 0
 
     def handle(self, request: Message) -> Message:
-        # Broadcasts have filled the queues during the copy, because nobody reads them.
-        if "frames" in request and not self.lengths:
+        # Linux drops a tap's frames while its length changes (dev_qdisc_change_tx_queue_len), so few frames get no room.
+        if "frames" in request and (self.has_many_broadcasts() or request.get("isBusy")) and not self.lengths:
             self.lengths = [number_of(tap, "tx_queue_len") for tap in self.taps]
             self.set_lengths(MOST_FRAMES)
         for nic, frame in request.get("frames", []):
@@ -183,6 +187,14 @@ class Target:
             except OSError:
                 self.refused += 1
         return {"given": self.given, "missed": self.refused}
+
+    def has_many_broadcasts(self) -> bool:
+        """Nobody reads the queues during the copy. Only the first call counts, because the guest runs soon after it."""
+        captures, self.captures = self.captures, []
+        for capture in captures:
+            capture.receive()
+            capture.wire.close()
+        return any(one.seen > FEW_FRAMES or number_of(one.tap, "statistics/tx_dropped") > 0 for one in captures)
 
     def set_lengths(self, more: int) -> None:
         for wire, index, length in zip(self.wires, self.indexes, self.lengths):

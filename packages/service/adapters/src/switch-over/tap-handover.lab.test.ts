@@ -116,6 +116,22 @@ describe.runIf(process.getuid?.() === 0)("the hand-over between taps", () => {
       .toBe("1000\n1000\n");
   });
 
+  test("makes the target's queue longer only for many frames, because the change drops frames", async () => {
+    const { ask, handover } = await bed();
+    const length = (): string => inNamespace("cat /sys/class/net/target0/tx_queue_len").trim();
+    let given = 0;
+    const readOn = async (): Promise<number> => (given += unicasts(await ask({ tap: "target0", read: true })).length);
+    await ask({ tap: "near0", write: [frame(macOf(0), 1, { bytes: 1_000 })], times: 10 });
+    await handover.sendToBoth();
+    await expect.poll(readOn, patiently).toBe(10);
+    expect(length()).toBe("1000");
+    // Most of these frames stay on the source until the guest runs.
+    await ask({ tap: "near0", write: [frame(macOf(0), 1, { bytes: 1_000 })], times: 1_200 });
+    await expect.poll(length, patiently).toBe("11000");
+    handover.sendToTarget();
+    await expect.poll(readOn, patiently).toBe(1_210);
+  });
+
   test("captures a busy guest only near its pause, and hands over at most 4 MiB", async () => {
     const { ask, handover, isCapturing } = await bed();
     const large = [frame(macOf(0), 1, { bytes: 60_000 })];

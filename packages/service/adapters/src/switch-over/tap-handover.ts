@@ -29,6 +29,8 @@ interface Counts {
 interface Frames {
   /** The number of the NIC, and the frame in Base64. */
   readonly frames: readonly (readonly [number, string])[];
+  /** The source has so many frames that the target needs longer queues. */
+  readonly isBusy: boolean;
 }
 
 export class TapHandover implements FrameHandover {
@@ -117,7 +119,7 @@ export class TapHandover implements FrameHandover {
     this.#allowedBytes = allowedBytes;
     if (!this.#isReady) return;
     this.#taker.tell({ allowedBytes });
-    // Makes room in the target's queues, also for its own broadcasts.
+    // Makes room in the target's queues if broadcasts have filled them.
     this.#giver.tell({ frames: [] });
   }
 }
