@@ -12,11 +12,6 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest supported release, and the one that the packages contain.
-        node: [20, 24]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
       # The tests on libvirt hosts need root.
       - run: |

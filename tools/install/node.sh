@@ -3,20 +3,17 @@
 # repository in `root`.
 : "${root:?}"
 
-# Vite and Vitest call require() on ES modules. Node 20.19 is the first version 20 that supports this without a flag.
-readonly NODE_MAJOR_MIN=20
-readonly NODE_MINOR_MIN=19
+readonly NODE_MAJOR_MIN=26
 
 require_node_and_git() {
-  local version major minor
+  local version
   version=$(node --version 2>/dev/null) || version=
-  if [[ ! $version =~ ^v([0-9]+)\.([0-9]+)\. ]]; then
-    print_error "Node.js is missing: install Node $NODE_MAJOR_MIN.$NODE_MINOR_MIN or newer (https://nodejs.org), then run this command again."
+  if [[ ! $version =~ ^v([0-9]+)\. ]]; then
+    print_error "Node.js is missing: install Node $NODE_MAJOR_MIN or newer (https://nodejs.org), then run this command again."
     return 1
   fi
-  major=${BASH_REMATCH[1]} minor=${BASH_REMATCH[2]}
-  if ((major < NODE_MAJOR_MIN || (major == NODE_MAJOR_MIN && minor < NODE_MINOR_MIN))); then
-    print_error "Node.js $version is too old: install Node $NODE_MAJOR_MIN.$NODE_MINOR_MIN or newer (https://nodejs.org), then run this command again."
+  if ((BASH_REMATCH[1] < NODE_MAJOR_MIN)); then
+    print_error "Node.js $version is too old: install Node $NODE_MAJOR_MIN or newer (https://nodejs.org), then run this command again."
     return 1
   fi
   if ! command -v npm >/dev/null; then

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
 
 test.each([
-  ["v24.16.0", 0],
-  ["v20.20.2", 1],
-  ["v25.0.0", 1],
+  ["v26.15.1", 0],
+  ["v24.16.0", 1],
+  ["v27.0.0", 1],
 ])("a release with Node %s exits with %i", (version, status) => {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-node-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -18,6 +18,7 @@ AutoReqProv: no
 # Requires these packages only if glibc is installed, because a new root folder can be filled in any order.
 Requires: (glibc >= 2.28 if glibc)
 Requires: (libstdc++ if glibc)
+Requires: ((libatomic or libatomic1) if glibc)
 Requires(post): (shadow-utils if glibc)
 Recommends: openssh-clients
 Suggests: libvirt-client

@@ -67,7 +67,7 @@ for name; do echo "$name" >>"$FAKE/installed"; done`,
   systemctl: `
 for name; do :; done
 if [ "$1" = list-unit-files ]; then sed 's/$/ enabled/' "$FAKE/enabled"; else echo "systemctl $1 $name" >>"$FAKE/log"; fi`,
-  node: "echo v20.19.0",
+  node: "echo v26.0.0",
   git: "exit 0",
   npm: `echo "npm $*" >>"$FAKE/log"`,
 };

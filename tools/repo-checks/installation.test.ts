@@ -182,14 +182,14 @@ describe("packages of the distribution", () => {
 });
 
 describe("Node and git", () => {
-  test.each(["v18.20.4", "v20.18.1", "v9.9.9"])("Node %s is too old", (version) => {
+  test.each(["v20.20.2", "v25.9.0", "v9.9.9"])("Node %s is too old", (version) => {
     machine.command("node", `echo ${version}`);
     const { exitCode, stderr } = machine.run("require_node_and_git");
     expect(exitCode).toBe(1);
-    expect(stderr).toMatch(new RegExp(`^Node.js ${version} is too old: install Node 20.19 or newer .*\\n$`));
+    expect(stderr).toMatch(new RegExp(`^Node.js ${version} is too old: install Node 26 or newer .*\\n$`));
   });
 
-  test.each(["v20.19.0", "v22.0.0", "v100.1.2"])("Node %s is supported", (version) => {
+  test.each(["v26.0.0", "v27.0.0", "v100.1.2"])("Node %s is supported", (version) => {
     machine.command("node", `echo ${version}`);
     expect(machine.run("require_node_and_git")).toEqual({ exitCode: 0, stdout: "", stderr: "" });
   });

@@ -36,7 +36,7 @@ esac`;
 /** Benchmarks print the file `bench` and return the exit code in `bench.exit`. Other Node.js programs are real. */
 const node = `
 case "$*" in
-  --version) echo v20.19.0 ;;
+  --version) echo v26.0.0 ;;
   *testing/bench/src/main.ts*) cat "$FAKE/bench"; exit "$(cat "$FAKE/bench.exit")" ;;
   *" simulate "*) shift; echo "$*" >>"$FAKE/log"; ! grep -qxF "seed $4" "$FAKE/breaks" ;;
   *" lab down") echo "lab down $3" >>"$FAKE/log" ;;
@@ -177,7 +177,7 @@ test("counts the failures of browser tests that run beside the lab tests", () =>
 });
 
 test("counts a failure if the tests cannot be counted", () => {
-  machine.command("node", `if [ "$1" = --version ]; then echo v20.19.0; else exit 1; fi`);
+  machine.command("node", `if [ "$1" = --version ]; then echo v26.0.0; else exit 1; fi`);
   expect(runTest("unit")).toMatchObject({ exitCode: 1, lastLine: "tests: 0 passed, 1 failed, 0 skipped" });
 });
 

@@ -43,7 +43,7 @@ function file(name: string, text: string): string {
 const state = (): string => join(folder, "state");
 
 async function ask(options: ExamineOptions, deadlineMs = 2_000): Promise<ReadonlyMap<string, Finding>> {
-  const machine = { nodeVersion: "20.19.0", toolFolders: [folder], isRoot: true, kvmDevice: join(folder, "kvm") };
+  const machine = { nodeVersion: "26.0.0", toolFolders: [folder], isRoot: true, kvmDevice: join(folder, "kvm") };
   const inventory =
     options.inventory ?? file("none.yaml", 'hosts: [{ name: gone, uri: "qemu+tcp://127.0.0.1:1/system" }]');
   const findings = await examine({ state: state(), ...options, inventory }, machine, deadlineMs);
@@ -55,7 +55,7 @@ it.each([
   ["sse sse2 pni sse4_1", [{ name: "store", state: "ok" }]],
 ])("the store is opened only on a processor with SSE4.1: %s", async (flags, expected) => {
   const cpuInfo = `processor\t: 0\nflags\t\t: ${flags}\n`;
-  const machine = { nodeVersion: "20.19.0", toolFolders: [], isRoot: false, kvmDevice: folder, cpuInfo };
+  const machine = { nodeVersion: "26.0.0", toolFolders: [], isRoot: false, kvmDevice: folder, cpuInfo };
   const findings = await examine({ state: state(), inventory: join(folder, "none.yaml") }, machine);
   expect(findings.filter(({ name }) => name === "processor" || name === "store")).toMatchObject(expected);
 });
@@ -156,7 +156,7 @@ describe("configuration and inventory", () => {
   it("are both examined: the configuration names the inventory and the state folder", async () => {
     file("hosts.yaml", 'hosts: [{ name: far, uri: "qemu+tcp://127.0.0.1:1/system" }]');
     const config = file("t.yaml", "inventory: hosts.yaml\nstateFolder: elsewhere\n");
-    const machine = { nodeVersion: "20.19.0", toolFolders: [], isRoot: false, kvmDevice: folder };
+    const machine = { nodeVersion: "26.0.0", toolFolders: [], isRoot: false, kvmDevice: folder };
     const found = new Map((await examine({ config }, machine)).map((finding) => [finding.name, finding]));
     expect(found.get("configuration")).toMatchObject({ state: "ok", message: config });
     expect(found.get("far")).toMatchObject({ state: "missing" });
@@ -192,7 +192,7 @@ describe("hosts", () => {
     });
     // The inventory also contains this host, without a shell.
     expect(withInventory.get("gone clock")?.state).toBe("unknown");
-    const machine = { nodeVersion: "20.19.0", toolFolders: [], isRoot: false, kvmDevice: folder };
+    const machine = { nodeVersion: "26.0.0", toolFolders: [], isRoot: false, kvmDevice: folder };
     const withoutInventory = (await examine({ state: state() }, machine, 2_000)).map(({ name }) => name);
     expect(withoutInventory).toEqual(expect.arrayContaining(["added clock", "gone clock"]));
     expect(withoutInventory).not.toContain("inventory");

@@ -22,7 +22,7 @@ const command = (name: string, body: string): void => {
 /** Examines a machine that has only the programs in the folder of the test. */
 async function ask(about: Partial<Machine> = {}, deadlineMs = 20_000): Promise<readonly Finding[]> {
   const machine = {
-    nodeVersion: "20.19.0",
+    nodeVersion: "26.0.0",
     toolFolders: [folder],
     isRoot: true,
     kvmDevice: join(folder, "kvm"),
@@ -80,11 +80,11 @@ describe("programs", () => {
 
 describe("node", () => {
   it.each([
-    ["20.19.0", "ok"],
-    ["20.18.9", "missing"],
-    ["18.20.0", "missing"],
-    ["21.0.0", "ok"],
-    ["24.1.0", "ok"],
+    ["26.0.0", "ok"],
+    ["25.9.0", "missing"],
+    ["20.20.2", "missing"],
+    ["27.0.0", "ok"],
+    ["100.1.0", "ok"],
   ])("version %s is reported as %s", async (nodeVersion, state) => {
     expect(await finding("node", { nodeVersion })).toMatchObject({ state, isNeeded: true });
   });

@@ -16,7 +16,7 @@ export interface Machine {
 }
 
 /** First 20.x release in which require() of an ES module needs no flag. Same as "engines" in package.json. */
-const nodeNeeded = [20, 19] as const;
+const nodeNeeded = 26;
 
 interface Tool {
   readonly name: string;
@@ -78,17 +78,14 @@ export function processorProblem({ cpuInfo = "" }: Machine): Finding | undefined
 }
 
 function nodeFinding(running: string): Finding {
-  const [major = 0, minor = 0] = running.split(".").map(Number);
-  const [neededMajor, neededMinor] = nodeNeeded;
   const about = { area: "machine", name: "node", isNeeded: true } as const;
-  if (major > neededMajor || (major === neededMajor && minor >= neededMinor))
-    return { ...about, state: "ok", message: running };
+  if (Number.parseInt(running, 10) >= nodeNeeded) return { ...about, state: "ok", message: running };
   return {
     ...about,
     state: "missing",
-    message: `${running} is older than ${neededMajor}.${neededMinor}`,
+    message: `${running} is older than ${nodeNeeded}`,
     consequence: "parts of Trunkline do not load",
-    fix: "install Node 20.19 or newer: https://nodejs.org",
+    fix: `install Node ${nodeNeeded} or newer: https://nodejs.org`,
   };
 }
 
