@@ -16,11 +16,9 @@ export default defineConfig({
   ssr: { resolve },
   test: {
     // Caches transformed modules on disk. Reduces the start time of later runs to a third.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     projects: [
       {
-        resolve,
-        ssr: { resolve },
         test: {
           name: "unit",
           setupFiles: ["tools/repo-checks/seeded-properties.ts", "tools/repo-checks/fail-on-defects.ts"],
@@ -39,8 +37,6 @@ export default defineConfig({
         },
       },
       {
-        resolve,
-        ssr: { resolve },
         test: {
           name: "web",
           include: ["{packages/*,libraries,testing}/*/src/**/*.web.test.ts"],
@@ -52,8 +48,6 @@ export default defineConfig({
         },
       },
       {
-        resolve,
-        ssr: { resolve },
         test: {
           name: "lab",
           setupFiles: "tools/repo-checks/fail-on-defects.ts",

@@ -37,12 +37,10 @@ const moduleUrls: Plugin = {
     filter: { id: /\/(?:packages\/[^/]+|libraries|testing)\/[^/]+\/src\/.*\.ts$/ },
     handler: (code, id) => {
       const path = JSON.stringify(`../../${relative(root, id).replace(/\.ts$/, ".js")}`);
-      return (
-        code
-          .replaceAll("import.meta.url", `new URL(${path}, import.meta.url).href`)
-          // Only for a namespace import does the bundler remove unused exports: here, messages in fifty languages.
-          .replace(/^import \{ z \} from "zod";$/m, 'import * as z from "zod";')
-      );
+      return code
+        .replaceAll("import.meta.url", `new URL(${path}, import.meta.url).href`)
+        // Only for a namespace import does the bundler remove unused exports: here, messages in fifty languages.
+        .replace(/^import \{ z \} from "zod";$/m, 'import * as z from "zod";');
     },
   },
 };

@@ -1,4 +1,4 @@
 /** Property tests use the same examples in each run. `./test long properties` draws other seeds, and prints them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 fc.configureGlobal({ seed: Number(process.env["TRUNKLINE_SEED"] ?? 1) });

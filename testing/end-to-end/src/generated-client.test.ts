@@ -120,7 +120,7 @@ it(
     const [, program = ""] = /```ts\n([^]*?)```/.exec(readFileSync(join(root, "docs/reference/api.md"), "utf8")) ?? [];
     writeFileSync(join(folder, "program.ts"), program);
     await run([join(packages, "oazapfts/dist/cli.js"), "--futureStripLegacyMethods", page, "trunkline.ts"]);
-    const options = "--noEmit --strict --target es2023 --module nodenext --allowImportingTsExtensions --types node";
+    const options = "--noEmit --strict --target es2026 --module nodenext --allowImportingTsExtensions --types node";
     await run([join(packages, "typescript/bin/tsc"), ...options.split(" "), "program.ts"]);
     await using proxy = await extendingProxy();
     const output = await run(["--import", "tsx", "program.ts", "web-01"], { URL: proxy.url, TOKEN: token });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { XdrReader } from "../xdr/reader.ts";
 import { XdrWriter } from "../xdr/writer.ts";
@@ -52,8 +52,8 @@ function expected({ params }: StatsRecord): readonly (number | undefined)[] {
   ];
 }
 
-test("returns the same values as a complete decoder for consecutive replies", () => {
-  fc.assert(
+test("returns the same values as a complete decoder for consecutive replies", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(record, { maxLength: 5 }), { maxLength: 4 }), (answers) => {
       const stats = new StatsReader(new StatsLayouts(names));
       for (const records of answers) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { list, struct } from "../xdr/codec.ts";
 import { XdrReader } from "../xdr/reader.ts";
@@ -26,8 +26,8 @@ const record = fc.record({
   params: fc.array(param, { maxLength: 8 }),
 });
 
-test("decoding with and without a pattern returns the same records", () => {
-  fc.assert(
+test("decoding with and without a pattern returns the same records", async () => {
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 6 }), (records) => {
       const writer = new XdrWriter();
       statsRecords.encode(writer, records);

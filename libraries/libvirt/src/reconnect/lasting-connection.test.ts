@@ -1,5 +1,5 @@
 /** Tests connections to peers that start and stop, in virtual time. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import { startFakeLibvirt } from "../testing/fake-libvirt.ts";
 import type { FakeLibvirt } from "../testing/fake-libvirt.ts";
@@ -144,9 +144,9 @@ test("an abort ends it before the first attempt and between attempts", async () 
   expect(kindsOf(during.notices)).toEqual(["resync-needed"]);
 });
 
-test("delays increase within their limits", () => {
+test("delays increase within their limits", async () => {
   const backoff = { firstDelayMs: 250, maxDelayMs: 15_000 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5_000 }), fc.double({ min: 0, max: 1, noNaN: true }), (failures, draw) => {
       const delayMs = backoffDelayMs(failures, draw, backoff);
       expect(delayMs).toBeGreaterThanOrEqual(125);

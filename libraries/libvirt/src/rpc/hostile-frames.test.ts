@@ -2,7 +2,7 @@
  * Any input must result in a value or a LibvirtError. The tests modify packets of a real libvirtd to reach all layouts,
  * and decode every packet with every other layout.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LibvirtError } from "../errors.ts";
 import { readEvent } from "../events/event.ts";
@@ -58,10 +58,10 @@ const mutated = fc
 
 test(
   "60,000 mutated and random streams give packets or typed errors, and buffer no more than the received data",
-  () => {
+  async () => {
     let refused = 0;
     let packets = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 200 })), (bytes) => {
         const splitter = new PacketSplitter();
         const found = typedOnly(() => [...splitter.push(Buffer.from(bytes))].map((packet) => readPacket(packet)));
@@ -80,7 +80,7 @@ test(
 
 test(
   "60,000 mutated payloads decoded with any layout give values or typed errors",
-  () => {
+  async () => {
     let read = 0;
     let refused = 0;
     const layout = fc.constantFrom(...layouts);
@@ -88,7 +88,7 @@ test(
       mutated.map((bytes) => bytes.subarray(28)),
       fc.uint8Array({ maxLength: 300 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(payload, layout, fc.constantFrom(...eventNumbers), (bytes, codec, eventNumber) => {
         const value = typedOnly(() => ({ it: codec.decode(new XdrReader(bytes)) }));
         if (value === undefined) refused++;
@@ -106,14 +106,14 @@ test(
 
 test(
   "decoded values can be encoded and decoded again without changes",
-  () => {
+  async () => {
     const pairs = goldenFrames
       .filter(({ kind }) => kind === "reply")
       .map(({ name, bytes }) => ({
         codec: procedures[name as keyof typeof procedures].result as Codec<unknown>,
         bytes,
       }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...pairs), fc.nat(), fc.nat({ max: 255 }), ({ codec, bytes }, place, byte) => {
         const changed = Buffer.from(bytes.subarray(28));
         if (changed.length > 0) changed[place % changed.length] = byte;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LibvirtError } from "../errors.ts";
 import { MAX_PACKET_BYTES } from "../limits.ts";
@@ -14,8 +14,8 @@ function split(splitter: PacketSplitter, chunks: readonly Buffer[]): readonly st
   return chunks.flatMap((chunk) => [...splitter.push(chunk)].map((packet) => packet.toString("hex")));
 }
 
-test("packets are restored from any division of the stream", () => {
-  fc.assert(
+test("packets are restored from any division of the stream", async () => {
+  await fc.assert(
     fc.property(packets, fc.array(fc.nat()), (sent, cuts) => {
       const stream = Buffer.concat(sent);
       const places = [0, ...cuts.map((cut) => cut % (stream.length + 1)).sort((a, b) => a - b), stream.length];

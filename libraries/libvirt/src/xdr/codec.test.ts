@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LibvirtError } from "../errors.ts";
 import { MAX_STRING_BYTES } from "../limits.ts";
@@ -89,7 +89,7 @@ function text(): fc.Arbitrary<string> {
     .filter((value) => !value.includes("\0") && Buffer.from(value).toString() === value);
 }
 
-test("encoded values are decoded completely", () => {
+test("encoded values are decoded completely", async () => {
   const layout = struct({
     dom,
     small: int,
@@ -114,7 +114,7 @@ test("encoded values are decoded completely", () => {
     params: fc.array(param),
     nested: fc.array(fc.array(fc.integer())),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(value, (expected) => {
       const bytes = bytesOf(layout, expected);
       expect(bytes.length % 4).toBe(0);

@@ -1,5 +1,5 @@
 import { readFileSync, readdirSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseCapabilities } from "./capabilities.ts";
 import { parseDomainCapabilities } from "./domain-capabilities.ts";
@@ -58,8 +58,8 @@ describe("parseXml", () => {
     expect(() => parseXml(text)).toThrow(expect.objectContaining({ code: "libvirt.xml" }));
   });
 
-  it("any tree is unchanged after building and parsing", () => {
-    fc.assert(
+  it("any tree is unchanged after building and parsing", async () => {
+    await fc.assert(
       fc.property(trees, (tree) => {
         const once = parseXml(buildXml(tree));
         expect(parseXml(buildXml(once))).toEqual(once);
@@ -68,8 +68,8 @@ describe("parseXml", () => {
     );
   });
 
-  it("any attribute and text is unchanged after building and parsing", () => {
-    fc.assert(
+  it("any attribute and text is unchanged after building and parsing", async () => {
+    await fc.assert(
       fc.property(words, words, (value, text) => {
         const read = parseXml(buildXml(element("a", { b: value }, text === "" ? [] : [text])));
         expect(read).toEqual(element("a", { b: value }, text === "" ? [] : [text]));
@@ -78,7 +78,7 @@ describe("parseXml", () => {
     );
   });
 
-  it("20,000 damaged documents are parsed or rejected with an XmlError", { timeout: 240_000 }, () => {
+  it("20,000 damaged documents are parsed or rejected with an XmlError", { timeout: 240_000 }, async () => {
     const outcomes = { read: 0, refused: 0 };
     // In short documents, a few changed characters matter more.
     const sources = documents.map(([, text]) => shortened(text));
@@ -111,7 +111,7 @@ describe("parseXml", () => {
         fc.string({ maxLength: 4 }),
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...sources), fc.array(change, { minLength: 1, maxLength: 3 }), (source, changes) => {
         let text = source;
         for (const { at, remove, put } of changes) {

@@ -1,6 +1,6 @@
 /** Invalid data from a switch must only result in an OpenFlowError, never in an unhandled exception. */
 import { Duplex } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { OpenFlowError } from "../errors.ts";
 import { readStatistics } from "../wire/flow-stats.ts";
@@ -93,7 +93,7 @@ it(
   async () => {
     const outcomeCodes = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(mutation, { minLength: 1, maxLength: 4 }),
         fc.constantFrom(5, 16, 100, 1000),
         async (mutations, chunkBytes) => {

@@ -41,7 +41,7 @@ export async function startSwitch(script: Script): Promise<ScriptedSwitch> {
     const peer = peerOf(socket);
     socket.on("error", () => {});
     socket.on("close", () => open.delete(socket));
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       for (const message of splitter.push(chunk)) {
         received.push(message);
         script.onMessage?.(message, peer);

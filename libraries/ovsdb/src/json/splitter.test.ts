@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { OvsdbError } from "../errors.ts";
 import { parseMessage } from "../rpc/message.ts";
@@ -70,8 +70,8 @@ describe("JsonSplitter", () => {
     expect(splitter.pendingBytes).toBeLessThanOrEqual(100);
   });
 
-  it("returns the same messages for all chunk sizes", () => {
-    fc.assert(
+  it("returns the same messages for all chunk sizes", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), { maxLength: 5 }),
         fc.nat(),
@@ -134,9 +134,9 @@ function damaged(
 }
 
 describe("invalid bytes", () => {
-  it("25,000 corrupted streams only result in messages or an OvsdbError", { timeout: 120_000 }, () => {
+  it("25,000 corrupted streams only result in messages or an OvsdbError", { timeout: 120_000 }, async () => {
     const outcomes = { messages: 0, refusals: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...samples], { minLength: 1 }), damage, fc.nat(), (texts, changes, seed) => {
         decodeCounting(cut(damaged(bytes(texts.join("")), changes), seed), outcomes);
       }),
@@ -146,17 +146,21 @@ describe("invalid bytes", () => {
     expect(outcomes.refusals).toBeGreaterThan(5_000);
   });
 
-  it("25,000 random streams of JSON characters only result in messages or an OvsdbError", { timeout: 120_000 }, () => {
-    const outcomes = { messages: 0, refusals: 0 };
-    const byte = fc.oneof(fc.constantFrom(...bytes('{}[]":,\\ 0123456789truefalsnu-+eE.')), fc.nat(255));
-    fc.assert(
-      fc.property(fc.array(byte, { maxLength: 60 }), fc.nat(), (stream, seed) => {
-        decodeCounting(cut(Uint8Array.from([...bytes('{"id":1,"result":'), ...stream, 0x7d]), seed), outcomes);
-      }),
-      { numRuns: 25_000 },
-    );
-    expect(outcomes.refusals).toBeGreaterThan(5_000);
-  });
+  it(
+    "25,000 random streams of JSON characters only result in messages or an OvsdbError",
+    { timeout: 120_000 },
+    async () => {
+      const outcomes = { messages: 0, refusals: 0 };
+      const byte = fc.oneof(fc.constantFrom(...bytes('{}[]":,\\ 0123456789truefalsnu-+eE.')), fc.nat(255));
+      await fc.assert(
+        fc.property(fc.array(byte, { maxLength: 60 }), fc.nat(), (stream, seed) => {
+          decodeCounting(cut(Uint8Array.from([...bytes('{"id":1,"result":'), ...stream, 0x7d]), seed), outcomes);
+        }),
+        { numRuns: 25_000 },
+      );
+      expect(outcomes.refusals).toBeGreaterThan(5_000);
+    },
+  );
 });
 
 function decodeCounting(chunks: readonly Uint8Array[], outcomes: { messages: number; refusals: number }): void {

@@ -42,7 +42,7 @@ export async function startPeer(script: Script): Promise<ScriptedPeer> {
     const peer = peerOf(socket);
     socket.on("error", () => {});
     socket.on("close", () => open.delete(socket));
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       for (const text of splitter.push(chunk)) {
         const message = parseMessage(text);
         received.push(message);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { columnsFor, trunksWith, trunksWithout } from "./vlans.ts";
 
@@ -47,9 +47,9 @@ describe("removing a VLAN from a trunk", () => {
     expect(() => trunksWithout({ ...trunk, vlanMode: "native-untagged", tag: 10 }, 10)).toThrow(refused);
   });
 
-  it("reverts an addition, and never returns an empty list", () => {
+  it("reverts an addition, and never returns an empty list", async () => {
     const vlans = fc.uniqueArray(fc.integer({ min: 1, max: 4094 }), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(vlans, fc.integer({ min: 1, max: 4094 }), (list, vlan) => {
         const trunks = list.toSorted((a, b) => a - b);
         fc.pre(!trunks.includes(vlan));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MAX_PACKET_BYTES } from "../limits.ts";
 import { hex } from "../wire/hex.ts";
@@ -78,8 +78,8 @@ const packet = fc.record({
   bytes: fc.uint8Array({ maxLength: 100 }),
 });
 
-test("CaptureReader reads encoded captures in chunks of any size", () => {
-  fc.assert(
+test("CaptureReader reads encoded captures in chunks of any size", async () => {
+  await fc.assert(
     fc.property(
       fc.array(packet, { maxLength: 8 }),
       fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PacketError } from "../errors.ts";
 import { decodeFrame, layerOf } from "../frame/decode-frame.ts";
@@ -113,8 +113,8 @@ const settings: fc.Arbitrary<LldpSettings> = fc.record(
   { requiredKeys: ["mac", "portName", "timeToLiveS"] },
 );
 
-test("LLDP: decodes encoded frames to the same values", () => {
-  fc.assert(
+test("LLDP: decodes encoded frames to the same values", async () => {
+  await fc.assert(
     fc.property(settings, (sent) => {
       const lldp = layerOf(decodeFrame(encodeLldpFrame(sent)), "lldp");
       expect(lldp).toMatchObject({

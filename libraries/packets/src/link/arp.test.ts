@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { bodies } from "../frame/samples.ts";
 import { decodeFrame, layerOf } from "../frame/decode-frame.ts";
@@ -45,7 +45,7 @@ test("ARP: announcements by request or reply are gratuitous, probes and other re
   expect(isGratuitous("0003", "00000000", "00000000")).toBe(false);
 });
 
-test("ARP: decodes encoded announcements to the same values", () => {
+test("ARP: decodes encoded announcements to the same values", async () => {
   const octet = fc.nat({ max: 255 });
   const settings = fc.record({
     mac: fc
@@ -54,7 +54,7 @@ test("ARP: decodes encoded announcements to the same values", () => {
     address: fc.tuple(fc.integer({ min: 1, max: 255 }), octet, octet, octet).map((bytes) => bytes.join(".")),
     form: fc.constantFrom("request" as const, "reply" as const),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(settings, fc.option(fc.integer({ min: 1, max: 4094 }), { nil: undefined }), (arp, vlan) => {
       const frame = decodeFrame(encodeGratuitousArp(vlan === undefined ? arp : { ...arp, vlan }));
       expect(layerOf(frame, "ethernet")?.tags.map((tag) => tag.vlan)).toEqual(vlan === undefined ? [] : [vlan]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PacketError } from "../errors.ts";
 import { hex } from "../wire/hex.ts";
@@ -100,9 +100,9 @@ const content: fc.Arbitrary<EthernetContent> = fc.oneof(
   fc.record({ kind: fc.constant("snap" as const), organization: fc.nat(0xff_ffff), protocolId: fc.nat(0xffff) }),
 );
 
-test("Ethernet: decodes encoded frames to the same values", () => {
+test("Ethernet: decodes encoded frames to the same values", async () => {
   const settings = fc.record({ target: mac, source: mac, tags: fc.array(tag, { maxLength: 3 }), content });
-  fc.assert(
+  await fc.assert(
     fc.property(settings, fc.uint8Array({ maxLength: 200 }), (frame, payload) => {
       const decoded = decodeEthernet(encodeEthernet(frame, payload));
       if (decoded instanceof PacketError) throw decoded;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeFrame, layerOf } from "../frame/decode-frame.ts";
 import { bodies } from "../frame/samples.ts";
@@ -122,9 +122,9 @@ const common = {
 };
 const sender = { address: "10.0.0.3", mac: "00:1c:73:00:00:01" };
 
-test("HSRP version 1: decodes encoded messages to the same values", () => {
+test("HSRP version 1: decodes encoded messages to the same values", async () => {
   const hello = fc.record({ ...common, group: octet, priority: octet, helloTimeS: octet, holdTimeS: octet });
-  fc.assert(
+  await fc.assert(
     fc.property(hello, fc.stringMatching(/^[a-z]{0,8}$/), (sent, authentication) => {
       const { message, ...group } = sent;
       const frame = decodeFrame(encodeHsrpV1Frame(sender, { ...sent, authentication }));
@@ -140,12 +140,12 @@ test("HSRP version 1: decodes encoded messages to the same values", () => {
   );
 });
 
-test("HSRP version 2: decodes encoded messages to the same values", () => {
+test("HSRP version 2: decodes encoded messages to the same values", async () => {
   const word = fc.integer({ min: 0, max: 0xffff_ffff });
   const fields = { group: fc.nat({ max: 4095 }), priority: word, helloTimeMs: word, holdTimeMs: word };
   const identifier = fc.constant("00:1c:73:00:00:01");
   const group = fc.record({ ...common, ...fields, identifier, family: fc.constantFrom(4 as const, 6 as const) });
-  fc.assert(
+  await fc.assert(
     fc.property(group, (sent) => {
       const isV6 = sent.family === 6;
       const expected = { ...sent, virtualAddress: isV6 ? "fe80::5:73ff:fea0:1" : sent.virtualAddress };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeFrame, layerOf } from "../frame/decode-frame.ts";
 import { bodies } from "../frame/samples.ts";
@@ -67,13 +67,13 @@ test("VRRP: encodes the same checksums as an independent calculation", () => {
   expect(encodeVrrpV2(v2)).toEqual(bodies.vrrpV2);
 });
 
-test("VRRP version 3: decodes encoded frames to the same values, with the addresses and hop limit of the standard", () => {
+test("VRRP version 3: decodes encoded frames to the same values, with the addresses and hop limit of the standard", async () => {
   const octet = fc.nat({ max: 255 });
   const v4 = fc.tuple(octet, octet, octet, octet).map((bytes) => bytes.join("."));
   const v6 = octet.map((last) => `2001:db8::${(last + 1).toString(16)}`);
   const list = fc.oneof(fc.array(v4, { maxLength: 9 }), fc.array(v6, { minLength: 1, maxLength: 9 }));
   const advert = fc.record({ group: octet, priority: octet, intervalMs: fc.nat({ max: 4095 }).map((cs) => cs * 10) });
-  fc.assert(
+  await fc.assert(
     fc.property(advert, list, (sent, addresses) => {
       const isV6 = addresses.some((address) => address.includes(":"));
       const sender = { address: isV6 ? "fe80::1" : "10.0.0.3", mac: "00:1c:73:00:00:01", vlan: 120 };

@@ -1,5 +1,5 @@
 /** Random valid settings for every encoder, as complete frames. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeLldpFrame } from "../discovery/lldp-encode.ts";
 import type { LldpCapability } from "../discovery/lldp-capability.ts";
 import type { LldpSettings } from "../discovery/lldp-encode.ts";

@@ -1,5 +1,5 @@
 /** Random LISP messages in complete frames. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeIpv4 } from "../internet/ipv4.ts";
 import { encodeUdp, udpProtocol } from "../internet/udp.ts";
 import { encodeEthernet } from "../link/ethernet.ts";

@@ -2,7 +2,7 @@
  * Compares the fields that this package and tshark decode: in captures, in sample frames, in samples with changed
  * bytes, and in frames from the encoders with random settings. Skipped if tshark is not installed.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { captureBytes, captureFiles, capturePath, capturesReason, lacksCaptures } from "../capture/captures.fixture.ts";
 import { readCapture } from "../capture/capture-reader.ts";
@@ -106,8 +106,8 @@ describe.skipIf(lacksTshark())(`tshark ${tsharkName}`, () => {
 
   test(
     "agrees with this package in encoded frames with random settings",
-    () => {
-      const drawn = fc.sample(drawnFrames, { numRuns: 600 });
+    async () => {
+      const drawn = await fc.sample(drawnFrames, { numRuns: 600 });
       const pairs = pairsOf(drawn.map(({ name, bytes }, index) => [`${name} ${index}`, bytes]));
       const agreement = agreementOf(pairs);
       expect(report("encoded frames", pairs, agreement)).toBeGreaterThan(12_000);

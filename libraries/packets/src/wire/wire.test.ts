@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { checksumOf, onesSum } from "./checksum.ts";
 import { hex } from "./hex.ts";
@@ -15,8 +15,8 @@ test("checksum: pads an odd last byte with zero", () => {
   expect(onesSum(hex("0001 f2"))).toBe(0xf201);
 });
 
-test("checksum: a message with a valid checksum has the sum 0xffff", () => {
-  fc.assert(
+test("checksum: a message with a valid checksum has the sum 0xffff", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), (bytes) => {
       const even = bytes.subarray(0, bytes.length & ~1);
       const sum = checksumOf(even);
@@ -36,8 +36,8 @@ test.each([
   expect(ipv6Text(ipv6Bytes(long) ?? hex(""))).toBe(short);
 });
 
-test("IPv4, IPv6 and MAC addresses are converted in both directions", () => {
-  fc.assert(
+test("IPv4, IPv6 and MAC addresses are converted in both directions", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
       expect(ipv6Bytes(ipv6Text(bytes))).toEqual(bytes);
       expect(ipv4Bytes(ipv4Text(bytes.subarray(0, 4)))).toEqual(bytes.slice(0, 4));
@@ -67,8 +67,8 @@ test.each(["", "00:11:22:33:44", "00:11:22:33:44:5", "0g:11:22:33:44:55"])("%s i
   expect(macBytes(text)).toBeUndefined();
 });
 
-test("bytes are converted to hex digits, with and without separators", () => {
-  fc.assert(
+test("bytes are converted to hex digits, with and without separators", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(hex(hexOf(bytes))).toEqual(bytes);
       expect(hexOf(bytes, ":")).toBe((hexOf(bytes).match(/../g) ?? []).join(":"));

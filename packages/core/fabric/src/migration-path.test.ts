@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { Inventory, InventoryLink, Network } from "@trunkline/model";
@@ -115,8 +115,8 @@ describe("migration paths in random networks", () => {
     .uniqueArray(cable, { maxLength: 9, selector: ([left, right]) => `${left} ${right}` })
     .map((pairs) => pairs.map(([left, right], index) => `${left}/p${index} ${right}/q${index}`));
 
-  it("contain exactly the links that a brute-force search finds", () => {
-    fc.assert(
+  it("contain exactly the links that a brute-force search finds", async () => {
+    await fc.assert(
       fc.property(cables, (links) => {
         const inventory = cluster(links);
         const paths = shortestPaths(inventory.links);
@@ -131,8 +131,8 @@ describe("migration paths in random networks", () => {
     );
   });
 
-  it("do not depend on the direction, on the order of the links or on the order of their ends", () => {
-    fc.assert(
+  it("do not depend on the direction, on the order of the links or on the order of their ends", async () => {
+    await fc.assert(
       fc.property(cables, (links) => {
         const turned = links.toReversed().map((link) => link.split(" ").toReversed().join(" "));
         const forwards = pathFinder(cluster(links))("h1", "h2");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { vmId } from "./ids.ts";
 
@@ -24,8 +24,8 @@ describe("the id of a VM", () => {
     expect(() => vmId(text)).toThrow(`not a UUID: ${JSON.stringify(text)}`);
   });
 
-  it("does not change a canonical ID", () => {
-    fc.assert(
+  it("does not change a canonical ID", async () => {
+    await fc.assert(
       fc.property(fc.uuid(), (uuid) => {
         expect(vmId(uuid.toUpperCase())).toBe(uuid);
         expect(vmId(vmId(uuid))).toBe(vmId(uuid));

@@ -43,17 +43,13 @@ export async function addPages(app: FastifyInstance, folder: string | undefined)
     preCompressed: true,
     immutable: true,
     maxAge: "365d",
-    setHeaders: (response) => {
-      for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    },
+    setHeaders: (reply) => void reply.headers(headers),
   });
   await app.register(fastifyStatic, {
     root: join(folder, "help"),
     prefix: "/help/",
     decorateReply: false,
-    setHeaders: (response) => {
-      for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    },
+    setHeaders: (reply) => void reply.headers(headers),
   });
   return (request, reply) => {
     if (!isForPage(request)) return false;

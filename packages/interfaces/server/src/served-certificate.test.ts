@@ -35,7 +35,7 @@ it("uses a renewed certificate for new connections, and keeps the old one if the
     await once(socket, "secureConnect");
     const { CN } = socket.getPeerCertificate().subject;
     socket.destroy();
-    return CN;
+    return String(CN);
   };
 
   await served.observe();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { answersFor } from "./agreement.fixture.ts";
 import type { DrawnHost, Situation } from "./agreement.fixture.ts";
@@ -45,5 +45,5 @@ test.each<[string, readonly DrawnHost[]]>([
 
 test("dry run, list of targets, plans and actions agree in generated clusters, at both log levels", async () => {
   expect.hasAssertions();
-  await fc.assert(fc.asyncProperty(situations, expectAgreement), { numRuns: 10, endOnFailure: true });
+  await fc.assert(fc.property(situations, expectAgreement), { numRuns: 10, endOnFailure: true });
 });

@@ -88,9 +88,11 @@ async function hostAfter(
     await service.vms.power(cluster.vm("newcomer").id, { action: "start", host: h2 }, "ann", never);
     for (let request = 0; request < requests; request += 1) {
       await subjects[subject].act(service).catch((error: unknown) => {
-        if (
-          !(error instanceof Error && "code" in error && ["plan.changed", "batch.refused"].includes(String(error.code)))
-        )
+        if (!(
+          error instanceof Error &&
+          "code" in error &&
+          ["plan.changed", "batch.refused"].includes(String(error.code))
+        ))
           throw error;
       });
       await clock.sleep(120_000, never);

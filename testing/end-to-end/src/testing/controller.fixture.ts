@@ -6,4 +6,4 @@ import { serve } from "../../../../packages/interfaces/cli/src/serve/serve.ts";
 process.once("disconnect", () => process.exit());
 const [, , config = "", state = ""] = process.argv;
 await serve({ config, state }, distantWorld);
-process.disconnect();
+process.disconnect?.();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "./virtual-clock.ts";
 
@@ -7,7 +7,7 @@ const never = new AbortController().signal;
 describe("virtual clock", () => {
   it("fires timers in order of time, and equal ones in the order in which they were set", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 1, maxLength: 60 }), async (times) => {
+      fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 1, maxLength: 60 }), async (times) => {
         const clock = new VirtualClock({ turn: async () => undefined });
         const fired: [number, number][] = [];
         times.forEach((ms, index) => {

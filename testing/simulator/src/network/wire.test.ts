@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../clock/virtual-clock.ts";
 import { Wire } from "./wire.ts";
@@ -47,7 +47,7 @@ describe("streams on a wire", () => {
       maxLength: 12,
     });
     await fc.assert(
-      fc.asyncProperty(arrivals, async (all) => {
+      fc.property(arrivals, async (all) => {
         const clock = new VirtualClock({ turn: async () => undefined });
         const wire = new Wire(clock);
         const link = wire.addLink(8_000_000);

@@ -1,7 +1,7 @@
 /** Runs the plans for guests of all sizes in the simulated QEMU, under the limits that cancel a real copy. */
 import { DowntimeLadder, EndlessWatch, chooseTransfer } from "@trunkline/migration";
 import type { TransferPlan } from "@trunkline/model";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../clock/virtual-clock.ts";
 import { Wire } from "../network/wire.ts";
@@ -72,7 +72,10 @@ test("every copy that is planned ends, from 1 GiB to 1 TiB and from 100 Mbit/s t
   const throttledLong = { memoryMiB: 16_384, workingShare: 0.75, dirtyMiBps: 300, rateBps: 1e9, connections: 1 };
   expect(planOf(throttledLong)?.mode).toBe("auto-converge");
   const results = [];
-  for (const guest of [throttledLong, ...fc.sample(guests, { numRuns: 500, unbiased: true })]) {
+  for (const guest of [
+    throttledLong,
+    ...(await fc.sample<Guest>(guests, { numRuns: 500, plugins: [fc.unbiased()] })),
+  ]) {
     const plan = planOf(guest);
     results.push({ ...guest, outcome: plan === undefined ? "refused" : await outcomeOf(guest, plan) });
   }

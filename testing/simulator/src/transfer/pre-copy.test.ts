@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../clock/virtual-clock.ts";
 import { pace } from "../limits.ts";
@@ -49,7 +49,7 @@ describe("pre-copy", () => {
     const ratio = fc.double({ min: 0.01, max: 0.9, noNaN: true });
     const memory = fc.integer({ min: 1_000_000, max: 1_000_000_000 });
     await fc.assert(
-      fc.asyncProperty(memory, ratio, fc.integer({ min: 1, max: 500 }), async (memoryBytes, q, maxDowntimeMs) => {
+      fc.property(memory, ratio, fc.integer({ min: 1, max: 500 }), async (memoryBytes, q, maxDowntimeMs) => {
         const guest = { memoryBytes, dirtyBytesPerMs: q * bytesPerMs, workingSetBytes: memoryBytes, maxDowntimeMs };
         const result = await copied(guest, 1e9);
         // Round i sends memory · qⁱ. The first one that fits into the downtime limit is sent after the guest stops.

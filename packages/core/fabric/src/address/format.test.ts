@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatAddress, formatPrefix } from "./format.ts";
 import { parseAddress, parsePrefix } from "./ip.ts";
@@ -26,8 +26,8 @@ test("formatPrefix writes a prefix without host bits", () => {
   expect(prefix && formatPrefix(prefix)).toBe("10.1.10.0/24");
 });
 
-test("formatAddress writes each address in one canonical form that parses to the same address", () => {
-  fc.assert(
+test("formatAddress writes each address in one canonical form that parses to the same address", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => {
       const written = canonical(text) ?? "";
       expect(isIP(written)).toBe(isIP(text));

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   addressKey,
@@ -43,16 +43,16 @@ describe("IP addresses", () => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  it("accepts the same texts as isIP of Node.js", () => {
+  it("accepts the same texts as isIP of Node.js", async () => {
     const group = fc.constantFrom("", "0", "1", "ffff", "12345", "g", "1.2.3.4");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { minLength: 1, maxLength: 9 }), (groups) => {
         const text = groups.join(":");
         expect(parseAddress(text) !== undefined).toBe(isIP(text) !== 0);
       }),
       { numRuns: 3000 },
     );
-    fc.assert(fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => parseAddress(text) !== undefined));
+    await fc.assert(fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => parseAddress(text) !== undefined));
   });
 
   it("sorts addresses numerically, not alphabetically", () => {
@@ -79,11 +79,11 @@ describe("IP prefixes", () => {
     },
   );
 
-  it("contains exactly the addresses with the same leading bits", () => {
+  it("contains exactly the addresses with the same leading bits", async () => {
     const bits = (text: string): string =>
       (parseAddress(text)?.words ?? []).map((word) => word.toString(2).padStart(16, "0")).join("");
     const family = fc.constantFrom(fc.ipV4(), fc.ipV6()).chain((texts) => fc.tuple(texts, texts));
-    fc.assert(
+    await fc.assert(
       fc.property(family, fc.nat(128), ([network, address], length) => {
         const value = parseAddress(address);
         const start = parseAddress(network);

@@ -2,7 +2,7 @@
  * Compares each shortcut with the full search on generated fabrics: two pairs of leaves, two spines, and hosts with link
  * groups, separate uplinks or a standby uplink. Any port may lack the VLAN, and any link may be down.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -129,17 +129,16 @@ const brokenPairs: readonly Drawing["faults"][] = [
   ],
 ];
 
-it("the generated fabrics have hosts in each state", () => {
-  const states = fc
-    .sample(drawings, { numRuns, seed: 1 })
+it("the generated fabrics have hosts in each state", async () => {
+  const states = (await fc.sample(drawings, { numRuns, seed: 1 }))
     .map(build)
     .flatMap((index) => hosts.map((host) => stateOf(index, host).state));
   for (const wanted of ["connected", "cut-off", "unknown"])
     expect(states.filter((state) => state === wanted).length).toBeGreaterThan(states.length / 20);
 });
 
-it("a clear way is one that the search finds", () => {
-  fc.assert(
+it("a clear way is one that the search finds", async () => {
+  await fc.assert(
     fc.property(drawings, (drawing) => {
       const index = build(drawing);
       const domain = domainOfSegment(index, "web");
@@ -152,8 +151,8 @@ it("a clear way is one that the search finds", () => {
   );
 });
 
-it("a known path reaches only what the search reaches", () => {
-  fc.assert(
+it("a known path reaches only what the search reaches", async () => {
+  await fc.assert(
     fc.property(drawings, (drawing) => {
       const index = build(drawing);
       for (const from of hosts)
@@ -166,8 +165,8 @@ it("a known path reaches only what the search reaches", () => {
   );
 });
 
-it("the bundles that are left out for a VLAN do not carry it", () => {
-  fc.assert(
+it("the bundles that are left out for a VLAN do not carry it", async () => {
+  await fc.assert(
     fc.property(drawings, (drawing) => {
       const index = build(drawing);
       const domain = domainOfSegment(index, "web");
@@ -179,8 +178,8 @@ it("the bundles that are left out for a VLAN do not carry it", () => {
   );
 });
 
-it("a host is connected only with a path that shows why, before and after one more fault", () => {
-  fc.assert(
+it("a host is connected only with a path that shows why, before and after one more fault", async () => {
+  await fc.assert(
     fc.property(drawings, fault, (drawing, another) => {
       for (const index of [build(drawing), build({ ...drawing, faults: [...drawing.faults, another] })])
         for (const state of hosts.map((host) => stateOf(index, host)).filter((one) => one.state === "connected")) {

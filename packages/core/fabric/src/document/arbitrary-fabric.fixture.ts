@@ -2,7 +2,7 @@
  * Random small fabrics for property tests. Each one is valid, like a result of parseFabricDocument(). References to
  * other parts are random numbers modulo the number of parts, so that a fabric stays valid when fast-check shrinks it.
  */
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { Device, Endpoint, Fabric, Flow, Gateway, Link, Segment, Service } from "../fabric.ts";
 import { fabricParts } from "./arbitrary-parts.fixture.ts";
 import type { Drawn, FabricParts } from "./arbitrary-parts.fixture.ts";

@@ -2,7 +2,7 @@
  * Random parts of fabrics for arbitrary-fabric.fixture.ts, which adds names and references. Many texts are strings that
  * YAML reads as another type if they are not quoted.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { PortVlans } from "../ports.ts";
 import { vlanSet } from "./vlan-list.ts";
 

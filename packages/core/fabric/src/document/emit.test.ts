@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { emitYaml } from "./emit.ts";
@@ -39,8 +39,8 @@ const document = keyed(fc.oneof(fc.array(entry, { maxLength: 4 }), fc.array(scal
 /** YAML does not distinguish 0 and -0. */
 const withoutNegativeZero = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-test("emitYaml writes YAML that the yaml package parses to the same value", () => {
-  fc.assert(
+test("emitYaml writes YAML that the yaml package parses to the same value", async () => {
+  await fc.assert(
     fc.property(document, fc.boolean(), (value, isTall) => {
       const read: unknown = parse(emitYaml(value, new Set(isTall ? Object.keys(value) : [])));
       expect(withoutNegativeZero(read)).toEqual(withoutNegativeZero(value));

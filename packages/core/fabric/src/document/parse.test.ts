@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TrunklineError } from "@trunkline/model";
 import { describe, expect, test } from "vitest";
 import { emptyFabric } from "../fabric.ts";
@@ -104,12 +104,12 @@ describe("large or malicious documents", () => {
     expect(outcomeOf(text, "odd.json")?.message).toContain("is not a name");
   });
 
-  test("returns a fabric or throws fabric.invalid for any document", () => {
+  test("returns a fabric or throws fabric.invalid for any document", async () => {
     const value = fc.oneof(
       fc.jsonValue(),
       fc.constantFrom("10G", "all", "yes", "10.1.10.0/24", "h1/up0", "1-2", null, {}),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryFabric, fc.nat(), value, (fabric, place, value) => {
         const document: unknown = JSON.parse(writeFabricDocument(fabric, "json"));
         const text = JSON.stringify(replaced(document, place % countOf(document), value));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatRate, formatTimeUs, parseRate, parseTimeUs } from "./units.ts";
 
@@ -68,13 +68,13 @@ test.each([
   expect(formatTimeUs(us)).toBe(written);
 });
 
-test("each formatted rate and time is parsed to the same number", () => {
+test("each formatted rate and time is parsed to the same number", async () => {
   const number = fc.oneof(
     fc.nat(),
     fc.nat(10_000).map((n) => n * 1e6),
     fc.double({ min: 0, max: 1e15, noNaN: true }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(number, (value) => {
       expect(parseRate(formatRate(value))).toEqual({ kind: "value", value });
       expect(parseTimeUs(formatTimeUs(value))).toEqual({ kind: "value", value });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { contracted, vlanItems, vlanSet } from "./vlan-list.ts";
 
@@ -8,10 +8,10 @@ test("a VLAN list is written with ranges for three or more consecutive VLANs", (
   expect(contracted([])).toEqual([]);
 });
 
-test("a VLAN list with ranges is parsed to the same VLANs", () => {
+test("a VLAN list with ranges is parsed to the same VLANs", async () => {
   const vlan = fc.integer({ min: 1, max: 4094 });
   const runs = fc.array(fc.tuple(vlan, fc.nat(9)), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(runs, (runs) => {
       const vlans = runs.flatMap(([first, more]) =>
         Array.from({ length: more + 1 }, (_, i) => Math.min(4094, first + i)),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
 import type { Device, Endpoint, Fabric } from "../fabric.ts";
@@ -6,8 +6,8 @@ import { arbitraryFabric } from "./arbitrary-fabric.fixture.ts";
 import { parseFabricDocument } from "./parse.ts";
 import { writeFabricDocument } from "./write.ts";
 
-test("a written fabric document is parsed to the same fabric", () => {
-  fc.assert(
+test("a written fabric document is parsed to the same fabric", async () => {
+  await fc.assert(
     fc.property(arbitraryFabric, (fabric) => {
       expect(parseFabricDocument(writeFabricDocument(fabric), "written.yaml")).toStrictEqual(fabric);
     }),

@@ -1,7 +1,7 @@
 /** Rules for all findings, tested with the faulty networks in the fixtures and with random networks. */
 import { readFileSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -100,8 +100,8 @@ test("at least six rules have fixes", () => {
 /** A random network, the number of the target host, and the numbers of the unread ports. */
 const drawnMove = fc.tuple(drawnNetwork, fc.nat(4), fc.array(fc.nat(30), { minLength: 1, maxLength: 3 }));
 
-test("findings in random networks do not depend on the order of the document", () => {
-  fc.assert(
+test("findings in random networks do not depend on the order of the document", async () => {
+  await fc.assert(
     fc.property(drawnMove, ([fabric, host]) => {
       expect(foundIn(reversedFabric(fabric), host)).toEqual(foundIn(fabric, host));
     }),
@@ -109,8 +109,8 @@ test("findings in random networks do not depend on the order of the document", (
   );
 });
 
-test("certain blocks in random networks with unread ports are also true with all ports read", () => {
-  fc.assert(
+test("certain blocks in random networks with unread ports are also true with all ports read", async () => {
+  await fc.assert(
     fc.property(drawnMove, ([fabric, host, unread]) => {
       const index = indexFabric(fabric);
       const partly = withUnreadPorts(fabric, unread);

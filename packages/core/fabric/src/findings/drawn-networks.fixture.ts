@@ -2,7 +2,7 @@
  * Random small bridged networks: up to six switches in any topology, hosts with one or two uplinks, and three segments
  * that some of the trunks do not carry.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildFabric } from "../fabric.fixture.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
 import type { Fabric } from "../fabric.ts";

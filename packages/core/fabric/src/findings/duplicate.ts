@@ -34,23 +34,21 @@ function note(table: Map<string, { text: string; users: Set<string> }>, key: str
 }
 
 function duplicateFindings(table: Users, what: string, advice: string): readonly Finding[] {
-  return (
-    [...table.values()]
-      // Gateways may share an address intentionally, for example one gateway per site.
-      .filter(({ users }) => users.size > 1 && [...users].some((user) => !user.startsWith(gatewayPrefix)))
-      .map(({ text, users }): Finding => {
-        const names = [...users].sort();
-        return {
-          rule: "duplicate",
-          severity: "block",
-          certainty: "yes",
-          subjects: [text, ...names],
-          message: `${what} ${text} is used by ${listText(names)}`,
-          evidence: names.map((name) => `${name}: ${text}`),
-          advice,
-        };
-      })
-  );
+  return [...table.values()]
+    // Gateways may share an address intentionally, for example one gateway per site.
+    .filter(({ users }) => users.size > 1 && [...users].some((user) => !user.startsWith(gatewayPrefix)))
+    .map(({ text, users }): Finding => {
+      const names = [...users].sort();
+      return {
+        rule: "duplicate",
+        severity: "block",
+        certainty: "yes",
+        subjects: [text, ...names],
+        message: `${what} ${text} is used by ${listText(names)}`,
+        evidence: names.map((name) => `${name}: ${text}`),
+        advice,
+      };
+    });
 }
 
 function addresses(index: FabricIndex): readonly Finding[] {

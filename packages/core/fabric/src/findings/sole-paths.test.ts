@@ -1,5 +1,5 @@
 /** A link is a sole path if the segment is split without it. Tests compare this with removing each link. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildFabric } from "../fabric.fixture.ts";
 import { indexFabric } from "../fabric-index.ts";
@@ -33,8 +33,8 @@ function disconnectedPairs(fabric: Fabric, segment: string): ReadonlyMap<string,
   );
 }
 
-test("solePaths returns exactly the links whose failure disconnects members of the segment", () => {
-  fc.assert(
+test("solePaths returns exactly the links whose failure disconnects members of the segment", async () => {
+  await fc.assert(
     fc.property(drawnNetwork, (fabric) => {
       const index = indexFabric(fabric);
       for (const { name } of fabric.segments) {

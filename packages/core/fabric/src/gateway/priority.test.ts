@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Gateway, GatewayMember } from "../fabric.ts";
 import { electActive } from "./priority.ts";
@@ -91,12 +91,12 @@ describe("active router of a group", () => {
     );
   });
 
-  it("does not depend on the order of the members", () => {
+  it("does not depend on the order of the members", async () => {
     const word = fc.constantFrom("90", "100", "110", ".2", ".3", "preempts", "waits", "incumbent");
     const members = fc
       .array(fc.uniqueArray(word, { maxLength: 4 }), { minLength: 1, maxLength: 5 })
       .map((lists) => lists.map((words, at) => [`r${at}`, ...words].join(" ")));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("hsrp" as const, "vrrp" as const), members, (kind, texts) => {
         expect(elect(kind, texts.toReversed())).toEqual(elect(kind, texts));
       }),
@@ -105,9 +105,9 @@ describe("active router of a group", () => {
     );
   });
 
-  it("has the highest priority in VRRP, regardless of the previous active router", () => {
+  it("has the highest priority in VRRP, regardless of the previous active router", async () => {
     const members = fc.array(fc.tuple(fc.integer({ min: 1, max: 254 }), fc.boolean()), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(members, (list) => {
         const texts = list.map(([priority, isIncumbent], at) => `r${at} ${priority}${isIncumbent ? " incumbent" : ""}`);
         const active = elect("vrrp", texts)?.active;

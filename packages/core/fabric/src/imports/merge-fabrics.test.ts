@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "../fabric.ts";
 import type { Device, Fabric, Link, Port } from "../fabric.ts";
@@ -285,7 +285,7 @@ describe("mergeFabrics", () => {
     ]);
   });
 
-  it("returns the same fabric after merging with an empty fabric or with itself", () => {
+  it("returns the same fabric after merging with an empty fabric or with itself", async () => {
     const anyPort = fc.record({
       name: fc.constantFrom("p1", "p2", "p3"),
       vlans: fc.oneof(fc.constant(unread), fc.integer({ min: 1, max: 5 }).map(access)),
@@ -295,7 +295,7 @@ describe("mergeFabrics", () => {
       kind: fc.constant("switch" as const),
       ports: fc.uniqueArray(anyPort, { selector: ({ name }) => name }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(anyDevice, { selector: ({ name }) => name }), (devices) => {
         const fabric = mergeFabrics({ ...emptyFabric, devices }, emptyFabric).fabric;
         expect(mergeFabrics(emptyFabric, { ...emptyFabric, devices }).fabric).toEqual(fabric);

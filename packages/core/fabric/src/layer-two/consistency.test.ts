@@ -2,7 +2,7 @@
  * Checks on random fabrics that paths, reachability and topology of a segment agree. The fabrics have different modes
  * of spanning tree, aggregation groups, MLAG pairs, native VLANs, overlays and unread ports.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FabricIndex } from "../fabric-index.ts";
 import { indexFabric } from "../fabric-index.ts";
@@ -134,8 +134,11 @@ function surplus(crossings: readonly Crossing[], device: string): number {
 const runs = 30;
 
 /** Checks every pair of devices in random fabrics. */
-function inEveryFabric(check: (index: FabricIndex, from: string, to: string) => void, drawing = fabrics): void {
-  fc.assert(
+async function inEveryFabric(
+  check: (index: FabricIndex, from: string, to: string) => void,
+  drawing = fabrics,
+): Promise<void> {
+  await fc.assert(
     fc.property(drawing, (drawn) => {
       const index = indexFabric(build(drawn));
       for (const [from, to] of pairs) check(index, from, to);
@@ -145,9 +148,9 @@ function inEveryFabric(check: (index: FabricIndex, from: string, to: string) => 
 }
 
 describe("in random fabrics", () => {
-  it("paths of every kind are frequent, so that the other tests are meaningful", () => {
+  it("paths of every kind are frequent, so that the other tests are meaningful", async () => {
     // Measures the generator, whose shares vary by chance with the seed.
-    const paths = fc.sample(fabrics, { numRuns: runs, seed: 1 }).flatMap((drawn) => {
+    const paths = (await fc.sample(fabrics, { numRuns: runs, seed: 1 })).flatMap((drawn) => {
       const index = indexFabric(build(drawn));
       return pairs.map(([from, to]) => bridgedPath(index, "web", from, to));
     });
@@ -157,8 +160,8 @@ describe("in random fabrics", () => {
     expect(share("unknown")).toBeGreaterThan(0.05);
   });
 
-  it("a known path starts and ends at the requested devices, and loses no traffic", () => {
-    inEveryFabric((index, from, to) => {
+  it("a known path starts and ends at the requested devices, and loses no traffic", async () => {
+    await inEveryFabric((index, from, to) => {
       const path = bridgedPath(index, "web", from, to);
       if (path.kind !== "known") return;
       for (const device of devices)
@@ -167,8 +170,8 @@ describe("in random fabrics", () => {
     });
   });
 
-  it("a segment reaches a device if the paths in both directions are known, and is the same in both directions", () => {
-    inEveryFabric((index, from, to) => {
+  it("a segment reaches a device if the paths in both directions are known, and is the same in both directions", async () => {
+    await inEveryFabric((index, from, to) => {
       const paths = [bridgedPath(index, "web", from, to), bridgedPath(index, "web", to, from)];
       const reach = segmentReach(index, "web", from, to);
       expect(paths.some(({ kind }) => kind !== "known") || reach.kind === "reached").toBe(true);
@@ -176,24 +179,24 @@ describe("in random fabrics", () => {
     });
   });
 
-  it("devices in one broadcast domain have a known path", () => {
+  it("devices in one broadcast domain have a known path", async () => {
     const check = (index: FabricIndex, from: string, to: string): void => {
       const { components } = segmentTopology(index, "web");
       const areTogether = components.some((devicesOf) => devicesOf.includes(from) && devicesOf.includes(to));
       expect(!areTogether || bridgedPath(index, "web", from, to).kind === "known").toBe(true);
     };
     // Without MLAG, because a pair without a peer link is one bridge, but cannot reach all hosts of the other member.
-    expect(() => {
+    await expect(
       inEveryFabric(
         check,
         fabrics.map((drawn) => ({ ...drawn, isMlag: false })),
-      );
-    }).not.toThrow();
+      ),
+    ).resolves.toBeUndefined();
   });
 
-  it("results do not depend on the order of the document", () => {
+  it("results do not depend on the order of the document", async () => {
     const orders = fc.shuffledSubarray(links, { minLength: links.length });
-    fc.assert(
+    await fc.assert(
       fc.property(fabrics, orders, (drawn, order) => {
         const fabric = build(drawn);
         const turned: Fabric = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cyclicGroups, disjointSets } from "./cycles.ts";
 
@@ -19,8 +19,8 @@ function isOnCycle(edges: readonly Edge[], edge: Edge): boolean {
 }
 
 describe("edges on cycles", () => {
-  it("are the edges whose ends stay connected without them", () => {
-    fc.assert(
+  it("are the edges whose ends stay connected without them", async () => {
+    await fc.assert(
       fc.property(graphs, (edges) => {
         const found = new Set(cyclicGroups(edges).flat());
         for (const edge of edges) expect(found.has(edge)).toBe(isOnCycle(edges, edge));

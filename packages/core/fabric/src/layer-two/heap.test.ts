@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { heapOf } from "./heap.ts";
 
-it("a heap returns the smallest value first, also if values are added in between", () => {
+it("a heap returns the smallest value first, also if values are added in between", async () => {
   const commands = fc.array(fc.option(fc.integer()), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, (list) => {
       const heap = heapOf<number>((left, right) => left < right);
       const waiting: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import type { Fabric } from "../fabric.ts";
@@ -227,8 +227,8 @@ const drawn = fc.record({
 });
 
 describe("segmentReach on random small fabrics", () => {
-  it("returns a path exactly if frames and replies arrive", () => {
-    fc.assert(
+  it("returns a path exactly if frames and replies arrive", async () => {
+    await fc.assert(
       fc.property(drawn, ({ vlans, databases }) => {
         const fabric = drawnFabric(vlans, databases);
         const reach = segmentReach(indexFabric(fabric), "web", "a", "h1");
@@ -238,7 +238,7 @@ describe("segmentReach on random small fabrics", () => {
     );
   });
 
-  it("proposes a repair that works, and no smaller repair works", () => {
+  it("proposes a repair that works, and no smaller repair works", async () => {
     const before = portVlans("trunk none");
     const all: readonly ConfigChange[] = [
       ...devices.map((device): ConfigChange => ({ kind: "define-vlan", device, vlan: 10 })),
@@ -247,7 +247,7 @@ describe("segmentReach on random small fabrics", () => {
         { kind: "set-native", port, vlan: 10, before },
       ]),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(drawn, ({ vlans, databases }) => {
         const fabric = drawnFabric(vlans, databases);
         const reach = segmentReach(indexFabric(fabric), "web", "a", "h1");
@@ -263,13 +263,13 @@ describe("segmentReach on random small fabrics", () => {
     );
   });
 
-  it("does not depend on the order of the document, also with unread ports", () => {
+  it("does not depend on the order of the document, also with unread ports", async () => {
     const withUnread = fc.array(fc.constantFrom(...settings, "unknown"), {
       minLength: ports.length,
       maxLength: ports.length,
     });
     const orders = fc.shuffledSubarray(links, { minLength: links.length });
-    fc.assert(
+    await fc.assert(
       fc.property(withUnread, drawn, orders, (vlans, { databases }, order) => {
         const fabric = drawnFabric(vlans, databases);
         const turned = order.map((link, at) => (at % 2 === 0 ? link : link.split(" ").toReversed().join(" ")));

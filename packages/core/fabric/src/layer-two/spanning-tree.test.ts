@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { TreeBridge, TreeLink } from "./spanning-tree.ts";
 import { pathCost, spanningTree } from "./spanning-tree.ts";
@@ -91,7 +91,7 @@ describe("spanning tree", () => {
     });
   });
 
-  it("keeps the shortest paths to the root, for any order of the input", () => {
+  it("keeps the shortest paths to the root, for any order of the input", async () => {
     const costs = fc.constantFrom(500, 2000, 20_000);
     const names = ["a", "b", "c", "d", "e", "f"];
     const graphs = fc.record({
@@ -101,7 +101,7 @@ describe("spanning tree", () => {
       chain: fc.array(costs, { minLength: 5, maxLength: 5 }),
       order: fc.array(fc.nat(), { minLength: 13, maxLength: 13 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, ({ priorities, known, extra, chain, order }) => {
         const bridges = names.map((name, at): TreeBridge => ({
           name,

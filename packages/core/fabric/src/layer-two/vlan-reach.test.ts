@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import { emptyFabric } from "../fabric.ts";
@@ -93,12 +93,12 @@ describe("vlanReach", () => {
     expect(reachIn(twoHosts(trunk()), 10, "h2", "h2")).toMatchObject({ kind: "reached", path: ["h2"] });
   });
 
-  it("does not depend on the order of the document", () => {
+  it("does not depend on the order of the document", async () => {
     const links = ["a/1 b/1", "a/2 b/2", "b/3 c/3", "b/4 c/4", "a/5 d/5", "d/6 c/6"];
     const names = links.flatMap((link) => link.split(" "));
     const vlans: readonly PortVlans[] = [trunk(10), trunk(), { kind: "unknown", why: "no OVSDB" }];
     const choices = fc.array(fc.constantFrom(...vlans), { minLength: names.length, maxLength: names.length });
-    fc.assert(
+    await fc.assert(
       fc.property(choices, fc.shuffledSubarray(links, { minLength: links.length }), (chosen, shuffled) => {
         const ports = Object.fromEntries(names.map((name, index) => [name, chosen[index] ?? trunk()]));
         const flipped = shuffled.map((link, index) =>
@@ -110,10 +110,10 @@ describe("vlanReach", () => {
     );
   });
 
-  it("returns reached only if all ports on the path carry the VLAN", () => {
+  it("returns reached only if all ports on the path carry the VLAN", async () => {
     const names = ["a/1", "b/1", "b/2", "c/2"];
     const kinds: readonly PortVlans[] = [trunk(10), trunk(20), { kind: "unknown", why: "" }];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...kinds), { minLength: 4, maxLength: 4 }), (chosen) => {
         const view = fabric(Object.fromEntries(names.map((name, index) => [name, chosen[index] ?? trunk()])), [
           "a/1 b/1",
@@ -152,10 +152,10 @@ describe("vlanReach", () => {
     expect(reachIn(view, 10, "a", "b")).toMatchObject({ kind: "reached", path: ["a", "c", "b"] });
   });
 
-  it("finds the smallest repair that works, in random small fabrics", () => {
+  it("finds the smallest repair that works, in random small fabrics", async () => {
     const links = ["a/1 b/1", "b/2 c/2", "a/3 c/3", "c/4 d/4", "b/5 d/5"];
     const names = links.flatMap((link) => link.split(" "));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: names.length, maxLength: names.length }), (open) => {
         const build = (repaired: ReadonlySet<string>): Fabric =>
           fabric(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { buildFabric } from "../fabric.fixture.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
@@ -111,8 +111,8 @@ const settingsAny = fc.record({
 });
 
 describe("sharedTracks", () => {
-  it("returns the same tracks as a separate calculation for each flow", () => {
-    fc.assert(
+  it("returns the same tracks as a separate calculation for each flow", async () => {
+    await fc.assert(
       fc.property(settingsAny, (settings) => {
         const index = indexFabric(buildFabric(specOf(settings)));
         const paths = pathsOf(index);
@@ -134,8 +134,8 @@ describe("sharedTracks", () => {
 });
 
 describe("flows that share tracks", () => {
-  it("all have the same kind of path, or the same reason for a broken path", () => {
-    fc.assert(
+  it("all have the same kind of path, or the same reason for a broken path", async () => {
+    await fc.assert(
       fc.property(settingsAny, (settings) => {
         const index = indexFabric(buildFabric(specOf(settings)));
         const fates = new Map<string | number, string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { shapeClasses, shapeHost } from "./host-shaping.ts";
 import type { ClassDemand } from "./host-shaping.ts";
@@ -77,8 +77,8 @@ const classAny = fc.record(
 );
 
 describe("traffic shaping", () => {
-  it("respects limits and reservations, and leaves no requested bandwidth unused", () => {
-    fc.assert(
+  it("respects limits and reservations, and leaves no requested bandwidth unused", async () => {
+    await fc.assert(
       fc.property(fc.array(classAny, { maxLength: 6 }), rates, (classes, capacityBps) => {
         const got = shapeClasses(classes, capacityBps);
         const allowed = classes.map((one) => Math.min(one.demandBps, one.limitBps ?? Infinity));

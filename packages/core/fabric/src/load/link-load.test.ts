@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { buildFabric } from "../fabric.fixture.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
@@ -442,7 +442,7 @@ describe("a report of link loads", () => {
     expect(link(report, "h1", "sw1").baseBps).toBe(0);
   });
 
-  it("does not depend on the order of the document", () => {
+  it("does not depend on the order of the document", async () => {
     const fabric = buildFabric({ ...clos, flows: { f1: "vm1 vm2 4001", f2: "vm2 vm1 7 3", f3: "vm1 vm2 0.1" } });
     const request = { moves: [{ endpoint: "vm1", target: "h2", streams: 2 }] };
     const reportOf = (one: typeof fabric): unknown => {
@@ -450,7 +450,7 @@ describe("a report of link loads", () => {
       return linkLoadsOver(index, shortestPaths(index), request);
     };
     const expected = reportOf(fabric);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(fabric.links as never[], { minLength: fabric.links.length }), (links) => {
         const shuffled = {
           ...fabric,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { maxMin, stoppedByCap, stoppedByNothing } from "./max-min.ts";
 import type { FairFlow } from "./max-min.ts";
@@ -41,8 +41,8 @@ describe("weighted max-min fairness", () => {
     expect(ratesOf([{ path: [0, 1], shares: [0, 1] }], [0, 8])).toEqual([8]);
   });
 
-  it("gives a single flow the same rate as next to a flow that is capped at 0", () => {
-    fc.assert(
+  it("gives a single flow the same rate as next to a flow that is capped at 0", async () => {
+    await fc.assert(
       fc.property(flowsAny, capacitiesAny, (flows, capacities) => {
         for (const flow of flows) {
           const [one, two] = [maxMin([flow], capacities), maxMin([flow, { path: [0], capBps: 0 }], capacities)];
@@ -94,8 +94,8 @@ const loadOf = (link: number, flows: readonly FairFlow[], rates: readonly number
 const rounding = 1e-9;
 
 describe("max-min fairness for random flows", () => {
-  it("exceeds no link and no cap", () => {
-    fc.assert(
+  it("exceeds no link and no cap", async () => {
+    await fc.assert(
       fc.property(flowsAny, capacitiesAny, (flows, capacities) => {
         const rates = ratesOf(flows, capacities);
         expect(rates.filter((rate, at) => !(rate >= 0 && rate <= (flows[at]?.capBps ?? Infinity)))).toEqual([]);
@@ -107,8 +107,8 @@ describe("max-min fairness for random flows", () => {
     );
   });
 
-  it("is optimal: a flow can get more only if a flow with an equal or lower rate per weight gets less", () => {
-    fc.assert(
+  it("is optimal: a flow can get more only if a flow with an equal or lower rate per weight gets less", async () => {
+    await fc.assert(
       fc.property(flowsAny, capacitiesAny, (flows, capacities) => {
         const rates = ratesOf(flows, capacities);
         const levels = rates.map((rate, at) => rate / (flows[at]?.weight ?? 1));
@@ -133,8 +133,8 @@ describe("max-min fairness for random flows", () => {
     );
   });
 
-  it("returns a full link or the cap as the limit of each flow", () => {
-    fc.assert(
+  it("returns a full link or the cap as the limit of each flow", async () => {
+    await fc.assert(
       fc.property(flowsAny, capacitiesAny, (flows, capacities) => {
         const { ratesBps, stoppedBy } = maxMin(flows, capacities);
         flows.forEach((flow, at) => {
@@ -147,9 +147,9 @@ describe("max-min fairness for random flows", () => {
     );
   });
 
-  it("does not depend on the order of the flows", () => {
-    fc.assert(
-      fc.property(flowsAny, capacitiesAny, fc.infiniteStream(fc.nat()), (flows, capacities, stream) => {
+  it("does not depend on the order of the flows", async () => {
+    await fc.assert(
+      fc.property(flowsAny, capacitiesAny, fc.iterator(fc.nat()), (flows, capacities, stream) => {
         const order = flows.map((_, at) => ({ at, key: stream.next().value ?? 0 })).toSorted((a, b) => a.key - b.key);
         const shuffled = ratesOf(
           order.flatMap(({ at }) => flows[at] ?? []),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { buildFabric } from "../fabric.fixture.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
@@ -174,14 +174,14 @@ describe("migrations over time", () => {
     ]);
   });
 
-  it("transfer all bytes, and never end before they start", () => {
+  it("transfer all bytes, and never end before they start", async () => {
     const moveAny = fc.record({
       endpoint: fc.constantFrom("vm1", "vm2", "vm3"),
       target: fc.constantFrom("h1", "h2", "h3"),
       bytes: fc.integer({ min: 0, max: 1e9 }),
       startMs: fc.nat({ max: 500 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(moveAny, { maxLength: 12 }), (moves) => {
         const timeline = timelineOf(moves);
         const sent = timeline.moves.flatMap((move) => (move.kind === "ended" ? [move] : []));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Fabric } from "../fabric.ts";
 import { diffFabric } from "./diff-fabric.ts";
@@ -369,7 +369,7 @@ describe("diff of endpoints", () => {
 });
 
 describe("differences between document and observations", () => {
-  it("do not depend on the order of observations, and are sorted by kind", () => {
+  it("do not depend on the order of observations, and are sorted by kind", async () => {
     const all: readonly Observation[] = [
       ...agreeing,
       portSeen("h1 up0", { ...trunk([120], 10), mtu: 1500 }),
@@ -384,7 +384,7 @@ describe("differences between document and observations", () => {
     expect(expected.length).toBeGreaterThan(6);
     const ranks = expected.map(({ kind }) => differenceKinds.indexOf(kind));
     expect(ranks).toEqual(ranks.toSorted((left, right) => left - right));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...all], { minLength: all.length }), (shuffled) => {
         expect(diffFabric(smallNetwork, shuffled)).toEqual(expected);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { throughDocument } from "../imports/golden.fixture.ts";
 import { emptyFabric } from "../fabric.ts";
@@ -115,8 +115,8 @@ describe("fabric from observations", () => {
     expect(diffFabric(fabric, observations)).toEqual([]);
   });
 
-  it("does not depend on the order of observations", () => {
-    fc.assert(
+  it("does not depend on the order of observations", async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...observations], { minLength: observations.length }), (shuffled) => {
         expect(fabricOf(shuffled)).toEqual({ fabric, notes });
       }),

@@ -1,5 +1,5 @@
 /** Results must not depend on the order of the document or on earlier calls. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { indexFabric } from "../fabric-index.ts";
 import type { Fabric, LinkFilters, Tri } from "../fabric.ts";
@@ -79,8 +79,8 @@ function answers(fabric: Fabric, planned: readonly PlannedMove[]): unknown {
 const byJson = (left: unknown, right: unknown): number => (JSON.stringify(left) < JSON.stringify(right) ? -1 : 1);
 
 describe("elections, paths and impacts", () => {
-  it("do not depend on the order of the document", () => {
-    fc.assert(
+  it("do not depend on the order of the document", async () => {
+    await fc.assert(
       fc.property(design, moves, fc.nat(1000), (settings, planned, turn) => {
         const fabric = twoSites(settings);
         const same = shuffled(fabric, turn);
@@ -93,8 +93,8 @@ describe("elections, paths and impacts", () => {
     );
   });
 
-  it("do not depend on earlier calls", () => {
-    fc.assert(
+  it("do not depend on earlier calls", async () => {
+    await fc.assert(
       fc.property(design, moves, moves, (settings, first, second) => {
         const fabric = twoSites(settings);
         const used = indexFabric(fabric);
@@ -107,8 +107,8 @@ describe("elections, paths and impacts", () => {
     );
   });
 
-  it("contain connected paths, whose probabilities add up to 1", () => {
-    fc.assert(
+  it("contain connected paths, whose probabilities add up to 1", async () => {
+    await fc.assert(
       fc.property(design, moves, (settings, planned) => {
         const index = indexFabric(twoSites(settings));
         const paths = index.fabric.flows

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { KnownPath } from "./compose.ts";
 import { andThen, at, inRow } from "./compose.ts";
@@ -108,9 +108,9 @@ describe("split traffic", () => {
     ).toEqual([[], [{ device: "a", role: "endpoint" }]]);
   });
 
-  it("keeps a total share of 1 over any number of splits", () => {
+  it("keeps a total share of 1 over any number of splits", async () => {
     const stages = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(stages, (widths) => {
         let path: Path = at({ device: "a0", role: "endpoint" });
         for (const [stage, width] of widths.entries()) {

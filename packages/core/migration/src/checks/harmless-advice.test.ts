@@ -1,5 +1,5 @@
 /** Suggested commands never destroy data, whatever the hosts answered. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { checkMove } from "./checks.ts";
 import type { CheckCase } from "./cases/check-case.fixture.ts";
@@ -119,10 +119,10 @@ const cases: readonly CheckCase[] = [
   ...migrationNetworkCases(),
 ];
 
-it("no check prints a command that removes, overwrites or ejects", () => {
+it("no check prints a command that removes, overwrites or ejects", async () => {
   for (const [rule, when, change] of cases)
     expect([rule, when, harmIn(JSON.stringify(checkMove(facts(change))))]).toEqual([rule, when, []]);
-  fc.assert(
+  await fc.assert(
     fc.property(storage, fc.constantFrom(...cases), (disks, [, , change]) => {
       expect(harmIn(JSON.stringify(checkMove(facts({ ...change, ...disks }))))).toEqual([]);
     }),
@@ -130,8 +130,8 @@ it("no check prints a command that removes, overwrites or ejects", () => {
   );
 });
 
-it("a disk is copied only if a check allows it, and never over a file that may be the VM's own disk", () => {
-  const wrong = fc.sample(storage, { numRuns: 300 }).filter((change) => {
+it("a disk is copied only if a check allows it, and never over a file that may be the VM's own disk", async () => {
+  const wrong = (await fc.sample(storage, { numRuns: 300 })).filter((change) => {
     const all = facts(change);
     const found = all.disks[0]?.layers[0]?.found.kind ?? "unknown";
     const room = all.storage?.disks[0]?.room;

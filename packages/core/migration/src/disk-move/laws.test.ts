@@ -1,5 +1,5 @@
 /** Random events in random states, including states that no disk move reaches: a damaged journal may contain anything. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stepDiskMove } from "./machine.ts";
 import { isDiskMoveOver } from "./state.ts";
@@ -110,12 +110,12 @@ const laws: Readonly<Record<string, Law>> = {
 };
 
 describe("for every state and event, a disk move", () => {
-  it.each(Object.entries(laws))("%s", (_, law) => {
-    const check = (): void =>
+  it.each(Object.entries(laws))("%s", async (_, law) => {
+    await expect(
       fc.assert(
         fc.property(anyState, anyEvent, (state, event) => law(state, event, stepDiskMove(state, event))),
         { numRuns: 5_000 },
-      );
-    expect(check).not.toThrow();
+      ),
+    ).resolves.toBeUndefined();
   });
 });

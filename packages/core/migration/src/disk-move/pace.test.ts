@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { isOutrun, nextCopyRate } from "./pace.ts";
 
@@ -17,10 +17,10 @@ it("a copy slows down by a third when flushes take too long, and recovers afterw
   expect(nextCopyRate({ ...sample, flushMs: 99, limitBps: 1e9, fullSpeedBps: 2e9 })).toBe(1.2e9);
 });
 
-it("the rate never exceeds the requested one, and never reaches zero", () => {
+it("the rate never exceeds the requested one, and never reaches zero", async () => {
   const rate = fc.double({ min: 1e6, max: 1e11, noNaN: true });
   const duration = fc.option(fc.double({ min: 0, max: 1e4, noNaN: true }), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(duration, duration, rate, rate, rate, (flushMs, usualFlushMs, copiedBps, limitBps, askedBps) => {
       const next = nextCopyRate({ flushMs, usualFlushMs, copiedBps, limitBps: Math.min(limitBps, askedBps), askedBps });
       expect(next).toBeGreaterThan(0);

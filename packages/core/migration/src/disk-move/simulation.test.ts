@@ -2,7 +2,7 @@
  * Disk moves on a modelled host: calls fail, answers are lost, the controller crashes, the host loses its power, and
  * people start, pause and stop the VM. The model follows observations of libvirt 9.0 and QEMU 7.2.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { stepDiskMove } from "./machine.ts";
 import { isDiskMoveOver } from "./state.ts";
@@ -137,9 +137,9 @@ it("no write is lost if the VM is restarted during the pause, and its host then 
   expect([state.phase, host.hasLostWrites]).toEqual(["completed", false]);
 });
 
-it("a disk move always ends, and reports if the VM may have lost writes", () => {
+it("a disk move always ends, and reports if the VM may have lost writes", async () => {
   let losses = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), course, (pauses, troubles) => {
       const { state, host } = run(pauses, troubles);
       const image = host.power === "off" ? host.stored : host.live;

@@ -1,5 +1,5 @@
 /** Random events in random states, including states that no move reaches: a damaged journal may contain anything. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jobs, powers, reasons } from "../settle/domain-state.fixture.ts";
 import { initialState, isAtRest, isCancellable, isOver, step } from "./machine.ts";
@@ -108,14 +108,12 @@ const anyState: fc.Arbitrary<MoveState> = fc.oneof(
 
 type Law = (before: MoveState, event: MoveEvent, taken: Step) => boolean;
 
-/** @returns a function that throws a counterexample, with its seed, if the law is broken. */
-const checkEverywhere =
-  (law: Law): (() => void) =>
-  () =>
-    fc.assert(
-      fc.property(anyState, anyEvent, (state, event) => law(state, event, step(state, event))),
-      { numRuns: 10_000 },
-    );
+/** Rejects with a counterexample and its seed if the law is broken. */
+const checkEverywhere = async (law: Law): Promise<void> =>
+  await fc.assert(
+    fc.property(anyState, anyEvent, (state, event) => law(state, event, step(state, event))),
+    { numRuns: 10_000 },
+  );
 
 const isSame = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right);
 
@@ -160,12 +158,12 @@ const laws: Readonly<Record<string, Law>> = {
 };
 
 describe("for every state and event, a step", () => {
-  it.each(Object.entries(laws))("%s", (_name, law) => {
-    expect(checkEverywhere(law)).not.toThrow();
+  it.each(Object.entries(laws))("%s", async (_name, law) => {
+    await expect(checkEverywhere(law)).resolves.toBeUndefined();
   });
 
-  it("can be stored as JSON", () => {
-    fc.assert(
+  it("can be stored as JSON", async () => {
+    await fc.assert(
       fc.property(anyState, anyEvent, (state, event) => {
         const taken = step(state, event);
         expect(JSON.parse(JSON.stringify(taken))).toEqual(taken);

@@ -2,7 +2,7 @@
  * Runs the state machine on two simulated hosts. Calls fail, answers get lost, and daemons, QEMU processes and the
  * client die at any moment. After each step, the test counts the running copies of the VM.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { MoveDriver, MoveFailure } from "@trunkline/model";
 import { Draws, Hosts } from "./hosts.fixture.ts";
@@ -329,10 +329,10 @@ const failure: MoveFailure = { code: "host.failed", message: "client socket is c
 const anyDraws = fc.array(fc.nat(999), { maxLength: 400, size: "max" });
 
 /** Counts outcomes and faults: a simulation without faults proves nothing. */
-function simulate(driver: MoveDriver, runs: number): ReadonlyMap<string, number> {
+async function simulate(driver: MoveDriver, runs: number): Promise<ReadonlyMap<string, number>> {
   const outcomes = new Map<string, number>();
   const note = (what: string): void => void outcomes.set(what, (outcomes.get(what) ?? 0) + 1);
-  fc.assert(
+  await fc.assert(
     fc.property(anyDraws, (list) => {
       const run = new Run(driver, new Draws(list));
       run.toRest();
@@ -352,8 +352,8 @@ function simulate(driver: MoveDriver, runs: number): ReadonlyMap<string, number>
 }
 
 describe("a move between two hosts with random faults", () => {
-  it("client-driven: the VM never runs twice, and the move ends with the real result", () => {
-    const outcomes = simulate("client", 10_000);
+  it("client-driven: the VM never runs twice, and the move ends with the real result", async () => {
+    const outcomes = await simulate("client", 10_000);
     const rarest = [
       "completed",
       "cancelled",
@@ -368,8 +368,8 @@ describe("a move between two hosts with random faults", () => {
     expect(outcomes.has("split")).toBe(false);
   });
 
-  it("peer-to-peer: only libvirt itself runs the VM twice, and the move ends with the real result", () => {
-    const outcomes = simulate("peer-to-peer", 10_000);
+  it("peer-to-peer: only libvirt itself runs the VM twice, and the move ends with the real result", async () => {
+    const outcomes = await simulate("peer-to-peer", 10_000);
     const rarest = ["completed", "cancelled", "failed on source", "failed on nowhere", "split"];
     expect(rarest.filter((what) => (outcomes.get(what) ?? 0) < 20)).toEqual([]);
   });

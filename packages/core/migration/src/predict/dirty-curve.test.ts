@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { dirtiedWithin, dirtyCurve, scaledCurve, withPulse } from "./dirty-curve.ts";
 import { restingGuest } from "./dirty-curve.fixture.ts";
@@ -50,8 +50,8 @@ describe("a dirty curve", () => {
     expect(dirtiedWithin(restingGuest, 10_000)).toBe(0);
   });
 
-  it("rises and becomes flatter for all samples", () => {
-    fc.assert(
+  it("rises and becomes flatter for all samples", async () => {
+    await fc.assert(
       fc.property(samples, ms, ms, (given, one, other) => {
         const curve = dirtyCurve(given);
         const [sooner, later] = [Math.min(one, other), Math.max(one, other)];
@@ -63,8 +63,8 @@ describe("a dirty curve", () => {
     );
   });
 
-  it("does not depend on the order of the samples", () => {
-    fc.assert(
+  it("does not depend on the order of the samples", async () => {
+    await fc.assert(
       fc.property(samples, (given) => {
         expect(dirtyCurve(given.toReversed())).toEqual(dirtyCurve(given));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DirtyCurve } from "./dirty-curve.ts";
 import { dirtyCurve } from "./dirty-curve.ts";
@@ -101,8 +101,8 @@ describe("for every guest and link, a pre-copy", () => {
     return run.converges ? run.copyMs + run.stoppedMs : Number.POSITIVE_INFINITY;
   };
 
-  it("is never shorter for more memory", () => {
-    fc.assert(
+  it("is never shorter for more memory", async () => {
+    await fc.assert(
       fc.property(curve, rate, downtime, memory, memory, (dirty, bytesPerMs, maxDowntimeMs, one, other) => {
         // A copy is cancelled after a multiple of the used memory, so both guests get the same allowance.
         const usedBytes = Math.max(one, other);
@@ -114,8 +114,8 @@ describe("for every guest and link, a pre-copy", () => {
     );
   });
 
-  it("pauses the guest no longer than requested, if the link keeps its rate", () => {
-    fc.assert(
+  it("pauses the guest no longer than requested, if the link keeps its rate", async () => {
+    await fc.assert(
       fc.property(curve, rate, downtime, memory, (dirty, bytesPerMs, maxDowntimeMs, memoryBytes) => {
         const run = runPreCopy(input({ dirty, bytesPerMs, stoppedBytesPerMs: bytesPerMs, maxDowntimeMs, memoryBytes }));
         expect(run.converges).toBe(run.stoppedMs <= maxDowntimeMs * (1 + 1e-9));

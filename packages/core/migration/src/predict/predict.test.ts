@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assumedPace, paceOf } from "./pace.ts";
 import type { FinishedMove, Pace } from "./pace.ts";
@@ -155,8 +155,8 @@ const dirtied = fc.array(
 );
 
 describe("for all inputs, a prediction", () => {
-  it("has finite, whole figures within their ranges", () => {
-    fc.assert(
+  it("has finite, whole figures within their ranges", async () => {
+    await fc.assert(
       fc.property(
         memoryMiB,
         rateBps,
@@ -191,8 +191,8 @@ describe("for all inputs, a prediction", () => {
     );
   });
 
-  it("has a verdict that agrees with the expected result", () => {
-    fc.assert(
+  it("has a verdict that agrees with the expected result", async () => {
+    await fc.assert(
       fc.property(memoryMiB, rateBps, maxDowntimeMs, dirtied, (memory, rate, downtime, samples) => {
         const { converges, verdict } = predict(
           input({ memoryMiB: memory, rateBps: rate, maxDowntimeMs: downtime, dirtied: samples }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeText } from "./decode-text.ts";
 
@@ -20,8 +20,8 @@ describe("decodeText", () => {
     ["UTF-16 BE with a mark", (text: string) => bigEndian(`\uFEFF${text}`)],
     ["UTF-16 LE", (text: string) => Buffer.from(text, "utf16le")],
     ["UTF-16 BE", bigEndian],
-  ])("decodes %s", (_what, encode) => {
-    fc.assert(
+  ])("decodes %s", async (_what, encode) => {
+    await fc.assert(
       fc.property(saved, (text) => {
         expect(decodeText(encode(text))).toBe(text);
       }),
@@ -44,9 +44,9 @@ describe("decodeText", () => {
     expect(decodeText(bytes)).toBe(text);
   });
 
-  it("reports the first byte that is not UTF-8", () => {
+  it("reports the first byte that is not UTF-8", async () => {
     const good = fc.string({ unit: "grapheme", maxLength: 40 }).map((text) => `a${text.replaceAll("\0", "")}\uFFFD`);
-    fc.assert(
+    await fc.assert(
       fc.property(good, fc.integer({ min: 0xf8, max: 0xff }), (text, byte) => {
         const offset = Buffer.from(text).length;
         expect(() => decodeText(bytesOf(text, [byte], "and on"))).toThrow(`at offset ${offset}, in line `);

@@ -1,21 +1,21 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandLine, shellWord } from "./shell-words.ts";
 
 const special = ["'", '"', "\\", " ", "$", "`", "!", "*", "~", "#", "=", "&", ";", "\n", "\u0001", "ä", "🖥", "-"];
 
 describe("commandLine", () => {
-  it("keeps all arguments unchanged in sh", () => {
+  it("keeps all arguments unchanged in sh", async () => {
     const word = fc.oneof(fc.string(), fc.string({ unit: fc.constantFrom(...special) }));
-    const words = fc.sample(word, { numRuns: 500 });
+    const words = await fc.sample(word, { numRuns: 500 });
     const printed = execFileSync("sh", ["-c", String.raw`printf '%s\0' ${commandLine(words)}`], { encoding: "utf8" });
     expect(printed.split("\0").slice(0, -1)).toEqual(words);
   });
 
-  it.each(["sh", "bash"])("prints no control character, and %s reads back the inserted names", (shell) => {
+  it.each(["sh", "bash"])("prints no control character, and %s reads back the inserted names", async (shell) => {
     const unit = fc.constantFrom(...special, "\u001B", "\u009B", "\u202E", "\r", "%", "7", "c", "$(id)");
-    const names = fc.sample(fc.string({ unit }), { numRuns: 200 }).map((name) => `a${name}`);
+    const names = (await fc.sample(fc.string({ unit }), { numRuns: 200 })).map((name) => `a${name}`);
     const command = commandLine`printf ${String.raw`%s\0`} ${names}`;
     expect(command).not.toMatch(/[\p{Cc}\u202E]/u);
     expect(execFileSync(shell, ["-c", command], { encoding: "utf8" }).split("\0").slice(0, -1)).toEqual(names);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isBlocked } from "../check.ts";
 import { isOlder, versionText } from "./vm.ts";
@@ -13,8 +13,8 @@ describe("versions", () => {
     expect(versionText({ major: 8, minor: 2, patch: 10 })).toBe("8.2.10");
   });
 
-  it("have an order: of two different versions, exactly one is older", () => {
-    fc.assert(
+  it("have an order: of two different versions, exactly one is older", async () => {
+    await fc.assert(
       fc.property(version, version, (left, right) => {
         const isSame = versionText(left) === versionText(right);
         expect([isOlder(left, right), isOlder(right, left)].filter(Boolean)).toHaveLength(isSame ? 0 : 1);

@@ -1,5 +1,5 @@
 /** Properties of admission, checked on random clusters and random sequences of requests, ends and cancellations. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { pathFinder } from "@trunkline/fabric";
 import { describe, expect, it } from "vitest";
 import { admit } from "./admit.ts";
@@ -136,8 +136,8 @@ function exceeded(inventory: ReturnType<typeof star>, inFlight: readonly MoveInF
 }
 
 describe("properties of admission", () => {
-  it("respects all budgets, runs one move per VM at a time, and gives a reason for every waiting move", () => {
-    fc.assert(
+  it("respects all budgets, runs one move per VM at a time, and gives a reason for every waiting move", async () => {
+    await fc.assert(
       fc.property(cluster, fc.array(action, { maxLength: 60 }), (inventory, actions) => {
         const queue = new Queue(inventory);
         for (const what of actions) {
@@ -153,8 +153,8 @@ describe("properties of admission", () => {
     );
   });
 
-  it("starts nothing more when called again", () => {
-    fc.assert(
+  it("starts nothing more when called again", async () => {
+    await fc.assert(
       fc.property(cluster, fc.array(spec, { maxLength: 30 }), (inventory, specs) => {
         const queue = new Queue(inventory);
         for (const asked of specs) queue.ask(asked);
@@ -165,9 +165,9 @@ describe("properties of admission", () => {
     );
   });
 
-  it("does not depend on the order of its input", () => {
+  it("does not depend on the order of its input", async () => {
     const listed = fc.array(spec, { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         cluster,
         listed,
@@ -195,10 +195,10 @@ describe("properties of admission", () => {
     );
   });
 
-  it("starts the first move of the queue after all earlier ones have ended, whatever is requested or ends in between", () => {
+  it("starts the first move of the queue after all earlier ones have ended, whatever is requested or ends in between", async () => {
     const crowd = fc.array(spec, { maxLength: 12 });
     const traffic = fc.array(fc.record({ spec, ends: fc.array(fc.nat(20), { maxLength: 3 }) }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, crowd, spec, traffic, (inventory, before, first, rounds) => {
         const queue = new Queue(inventory);
         for (const asked of before) queue.do({ kind: "ask", spec: asked });
@@ -225,8 +225,8 @@ describe("properties of admission", () => {
     );
   });
 
-  it("starts every move after a bounded number of other moves has ended, however many requests follow", () => {
-    fc.assert(
+  it("starts every move after a bounded number of other moves has ended, however many requests follow", async () => {
+    await fc.assert(
       fc.property(
         cluster,
         fc.array(spec, { maxLength: 15 }),

@@ -194,7 +194,7 @@ export function vmIndexesOf(vms: readonly BalanceVm[], left: readonly LeftVm[]):
   const indexes = new Map<VmId, number>();
   vms.forEach(({ vm, others }, index) => {
     indexes.set(vm.id, index);
-    if (others.length > 0) for (const { id } of others) indexes.set(id, index);
+    for (const { id } of others) indexes.set(id, index);
   });
   left.forEach(({ vm }, index) => indexes.set(vm.id, vms.length + index));
   return indexes;

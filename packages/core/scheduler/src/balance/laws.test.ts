@@ -1,6 +1,6 @@
 /** Properties of all balance plans, checked on random clusters. */
 import type { HostObservation, Recommendation, Rule, RuleStatus, VmObservation } from "@trunkline/model";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
@@ -71,8 +71,8 @@ const inputOf = ({ hosts, vms, rules }: Cluster, threshold: BalanceInput["thresh
 const anyThreshold = fc.constantFrom<BalanceInput["threshold"]>(1, 2, 3, 4, 5);
 
 describe("every balance plan", () => {
-  it("has room for each VM at each step, and its score is between the current one and the bound", () => {
-    fc.assert(
+  it("has room for each VM at each step, and its score is between the current one and the bound", async () => {
+    await fc.assert(
       fc.property(clusters, anyThreshold, (cluster, threshold) => {
         const plan = planBalance(inputOf(cluster, threshold));
         const places = new Map(cluster.vms.map(({ id, host: on }) => [id, on]));
@@ -98,8 +98,8 @@ describe("every balance plan", () => {
     );
   });
 
-  it("breaks no must rule at any step, and moves no VM that must stay", () => {
-    fc.assert(
+  it("breaks no must rule at any step, and moves no VM that must stay", async () => {
+    await fc.assert(
       fc.property(clusters, anyThreshold, (cluster, threshold) => {
         const input = inputOf(cluster, threshold);
         const ruleIndex = new RuleIndex(input.snapshot, []);
@@ -127,8 +127,8 @@ describe("every balance plan", () => {
     );
   });
 
-  it("leaves no further move that the same threshold would recommend", () => {
-    fc.assert(
+  it("leaves no further move that the same threshold would recommend", async () => {
+    await fc.assert(
       fc.property(clusters, anyThreshold, (cluster, threshold) => {
         const targets = new Map(
           planBalance(inputOf(cluster, threshold)).moves.map(({ vm: id, target }) => [id, target]),
@@ -159,8 +159,8 @@ describe("every balance plan", () => {
     );
   });
 
-  it("does not depend on the order of hosts and VMs in the snapshot", () => {
-    fc.assert(
+  it("does not depend on the order of hosts and VMs in the snapshot", async () => {
+    await fc.assert(
       fc.property(clusters, ({ hosts, vms, rules }) => {
         const turned = { hosts: hosts.toReversed(), vms: vms.toReversed(), rules: rules.toReversed() };
         const { rules: one, ...plan } = planBalance(inputOf(turned, 5));
@@ -176,8 +176,8 @@ describe("every balance plan", () => {
 describe("points lost by load", () => {
   const ratio = fc.double({ min: 0, max: 4, noNaN: true });
 
-  it("are lowest if demand is spread evenly", () => {
-    fc.assert(
+  it("are lowest if demand is spread evenly", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(ratio, ratio), { minLength: 1, maxLength: 6 }), (hosts) => {
         const total = (at: 0 | 1): number => hosts.reduce((sum, loads) => sum + loads[at], 0);
         fc.pre(total(0) > 0 && total(1) > 0);
@@ -191,8 +191,8 @@ describe("points lost by load", () => {
     );
   });
 
-  it("never fall when demand rises", () => {
-    fc.assert(
+  it("never fall when demand rises", async () => {
+    await fc.assert(
       fc.property(ratio, ratio, ratio, (cpu, memory, more) => {
         expect(pointsLost(cpu + more, memory)).toBeGreaterThanOrEqual(pointsLost(cpu, memory));
         expect(pointsLost(cpu, memory + more)).toBeGreaterThanOrEqual(pointsLost(cpu, memory));

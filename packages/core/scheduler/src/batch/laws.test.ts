@@ -2,7 +2,7 @@
  * Properties of a batch, checked on random clusters: its plan, and its run while moves end in any order and with any
  * result.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { batchId, hostName, moveId } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, HostName, Snapshot, VmObservation } from "@trunkline/model";
@@ -160,10 +160,10 @@ const draws = fc.array(fc.nat(1000), { minLength: 1, maxLength: 40 });
 const runs = { numRuns: 600 };
 
 describe("a batch", () => {
-  it("never exceeds the memory of a host, in whichever order its moves end, and every VM arrives", () => {
+  it("never exceeds the memory of a host, in whichever order its moves end, and every VM arrives", async () => {
     let detours = 0;
     let waits = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, draws, (drawn, order) => {
         const input = inputOf(drawn);
         const plan = planBatch(input);
@@ -186,9 +186,9 @@ describe("a batch", () => {
     expect(waits).toBeGreaterThan(0);
   });
 
-  it("has the same plan for any order of its VMs", () => {
-    fc.assert(
-      fc.property(cluster, fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (drawn, chance) => {
+  it("has the same plan for any order of its VMs", async () => {
+    await fc.assert(
+      fc.property(cluster, fc.iterator(fc.double({ min: 0, max: 1, noNaN: true })), (drawn, chance) => {
         const input = inputOf(drawn);
         const keyed = input.specs.map((spec) => ({ spec, key: chance.next().value ?? 0 }));
         const shuffled = keyed.toSorted((left, right) => left.key - right.key).map(({ spec }) => spec);
@@ -198,8 +198,8 @@ describe("a batch", () => {
     );
   });
 
-  it("ends after any failures: every step has a result and, unless it was moved, a reason; no move is requested twice", () => {
-    fc.assert(
+  it("ends after any failures: every step has a result and, unless it was moved, a reason; no move is requested twice", async () => {
+    await fc.assert(
       fc.property(cluster, draws, fc.constantFrom("stop", "continue"), (drawn, order, onFailure) => {
         const input = inputOf(drawn);
         const { batch, moves } = play(input, onFailure, order, true);

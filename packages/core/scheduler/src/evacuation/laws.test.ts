@@ -1,7 +1,7 @@
 /**
  * Properties of a running evacuation, checked on random clusters, in which moves end in any way and people interfere.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostName, moveId, holdsMemory } from "@trunkline/model";
 import type { Evacuation, HostObservation, Snapshot, VmObservation } from "@trunkline/model";
@@ -166,8 +166,8 @@ function overfull(
 }
 
 describe("properties of a running evacuation", () => {
-  it("requests only possible moves, never two for one VM, and gives the same result for the same input", () => {
-    fc.assert(
+  it("requests only possible moves, never two for one VM, and gives the same result for the same input", async () => {
+    await fc.assert(
       fc.property(cluster, fc.array(event, { maxLength: 12 }), (made, events) => {
         const world = new World(made);
         for (const what of events) {
@@ -181,12 +181,12 @@ describe("properties of a running evacuation", () => {
     );
   });
 
-  it("ends as done with no running VM left, or as stuck with a reason for each VM", () => {
+  it("ends as done with no running VM left, or as stuck with a reason for each VM", async () => {
     const outcomes = fc.array(fc.constantFrom("completed" as const, "failed" as const, "refused" as const), {
       minLength: 1,
       maxLength: 9,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, fc.array(event, { maxLength: 5 }), outcomes, (made, events, results) => {
         const world = new World(made);
         for (const what of events) {
@@ -218,9 +218,9 @@ describe("properties of a running evacuation", () => {
 });
 
 describe("properties of an evacuation plan", () => {
-  it("lists every VM of the host once, and fills no host beyond its memory", () => {
+  it("lists every VM of the host once, and fills no host beyond its memory", async () => {
     const refusals = fc.array(fc.boolean(), { minLength: 40, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, refusals, (made, refused) => {
         const { snapshotNow } = new World(made);
         const check = {

@@ -1,5 +1,5 @@
 /** Properties of a host's holds. While a host has a hold, it accepts no VMs. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { holdKinds, holdOwners, hostName } from "@trunkline/model";
 import type { FailurePhase, HostHold, HostObservation, HostRecord, StandbyPhase } from "@trunkline/model";
@@ -36,19 +36,19 @@ const failure = (phase: FailurePhase) => ({
 });
 
 describe("holds", () => {
-  it("do not depend on the order in which they were added", () => {
+  it("do not depend on the order in which they were added", async () => {
     const both = someHolds.chain((holds) =>
       fc.tuple(fc.constant(holds), fc.shuffledSubarray([...holds], { minLength: holds.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(both, ([holds, shuffled]) => {
         expect(withAll(shuffled)).toEqual(withAll(holds));
       }),
     );
   });
 
-  it("are removed only by their owner, and the host accepts VMs when none is left", () => {
-    fc.assert(
+  it("are removed only by their owner, and the host accepts VMs when none is left", async () => {
+    await fc.assert(
       fc.property(someHolds, someHold, (holds, { by, kind }) => {
         const isOther = (other: HostHold): boolean => other.by !== by || other.kind !== kind;
         const left = withoutHold(withAll(holds), by, kind);
@@ -58,7 +58,7 @@ describe("holds", () => {
     );
   });
 
-  it("of power management and failover follow the states of the host, and do not change other holds", () => {
+  it("of power management and failover follow the states of the host, and do not change other holds", async () => {
     const phases = fc.constantFrom<StandbyPhase[]>(
       "awake",
       "emptying",
@@ -70,7 +70,7 @@ describe("holds", () => {
     );
     const failures = fc.constantFrom<(FailurePhase | "none")[]>("none", "silent", "fencing", "fenced", "returning");
     const others = someHolds.map((holds) => holds.filter(({ by }) => by === "operator" || by === "quarantine"));
-    fc.assert(
+    await fc.assert(
       fc.property(others, fc.array(fc.tuple(phases, failures), { minLength: 1 }), (holds, steps) => {
         let record = withAll(holds);
         for (const [phase, failed] of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { CheckResult, CheckRule, Snapshot, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
@@ -67,7 +67,7 @@ function balanced(cluster: Snapshot, more: Partial<BalanceInput> = {}) {
   return balanceSearch({ ...inputOf(cluster), verdicts, threshold: 3, ...more }).plan();
 }
 
-it("all callers agree on whether a VM fits", () => {
+it("all callers agree on whether a VM fits", async () => {
   const size = fc.integer({ min: 1, max: 8 }).map((gib) => gib * 1_024);
   const drawn = fc.record({
     neededMiB: size,
@@ -78,7 +78,7 @@ it("all callers agree on whether a VM fits", () => {
     rule: fc.constantFrom("apart should 1,2", "on must 1 h1,h2", "off should 1 h2", "apart must 1,2", "off must 1 h2"),
   });
   const answers = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, ({ neededMiB, present, memoryFreeMiB, memoryOvercommit, state, rule }) => {
       const target = host("h2", 16_384, { ...state, memoryFreeMiB });
       const moved = vm(`vm1 h1 ${neededMiB}`);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { vmId } from "@trunkline/model";
 import type { ResourceClaim, ResourcePool } from "@trunkline/model";
@@ -42,14 +42,14 @@ test("the limit of a VM applies without a limit of its pool", () => {
   expect(limitsOf(pools, [vm("a", 1, 4), vm("b", 1)])).toEqual([1.5, null]);
 });
 
-test("the limits of VMs never add up to more than the limit of any pool above them", () => {
+test("the limits of VMs never add up to more than the limit of any pool above them", async () => {
   const load = fc.record({
     vcpus: fc.integer({ min: 1, max: 16 }),
     used: fc.option(fc.nat(100)),
     isInner: fc.boolean(),
   });
   const limit = fc.nat(200).map((tenths) => tenths / 10);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(load, { maxLength: 12 }), limit, limit, (loads, outer, inner) => {
       const vms = loads.map(({ vcpus, used }, at) => vm(`vm${at}`, used === null ? null : used / 100, vcpus));
       const membersOf = (isInner: boolean) =>

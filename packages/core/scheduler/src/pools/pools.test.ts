@@ -1,6 +1,6 @@
 /** Properties of dividing resources, checked on random trees of pools, and a few small examples. */
 import type { ResourcePool, VmObservation } from "@trunkline/model";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { planBalance } from "../balance/plan.fixture.ts";
@@ -21,8 +21,8 @@ const claimants = fc
   .map(({ shares, least, more }) => ({ shares, least, most: least + more }));
 
 describe("dividing CPU or memory among VMs and pools", () => {
-  it("uses all of the amount if needed, respects the bounds, and gives the same amount for each share", () => {
-    fc.assert(
+  it("uses all of the amount if needed, respects the bounds, and gives the same amount for each share", async () => {
+    await fc.assert(
       fc.property(amounts, fc.array(claimants, { maxLength: 12 }), (amount, all) => {
         const parts = divide(amount, all);
         const wanted = sumOf(all, ({ most }) => most);
@@ -91,9 +91,9 @@ const trees = fc
   });
 
 describe("entitlements", () => {
-  it("never exceed the capacity, the demand or a limit, and include admitted reservations", () => {
+  it("never exceed the capacity, the demand or a limit, and include admitted reservations", async () => {
     let admitted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(trees, ({ pools, asking, capacity }) => {
         const due = entitlementsOf(pools, asking, capacity, "cpu");
         const members = new Map(pools.flatMap(({ vms }) => vms.map((one) => [one.id, one.cpu] as const)));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LinkYield } from "./link-yield.ts";
 
@@ -62,9 +62,9 @@ describe("a link that migrations share with other traffic", () => {
     expect(sumBps / measurements / mostBps).toBeLessThan(1.02);
   });
 
-  it("never carries more than its budget for migrations, and never less than the minimum for progress", () => {
+  it("never carries more than its budget for migrations, and never less than the minimum for progress", async () => {
     const rate = fc.integer({ min: 0, max: 2_000_000_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(rate, rate)),
         fc.integer({ min: 1_000_000, max: 1_000_000_000 }),

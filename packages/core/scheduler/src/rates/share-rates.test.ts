@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { moveId } from "@trunkline/model";
 import { rateStepBps } from "../limits.ts";
@@ -44,13 +44,13 @@ describe("rates of moves that share links", () => {
     expect([rates.has(id(1)), rates.get(id(2))]).toEqual([false, steps(1)]);
   });
 
-  it("fit into every link, whatever the order of the migrations", () => {
+  it("fit into every link, whatever the order of the migrations", async () => {
     const move = fc.record({
       links: fc.uniqueArray(fc.constantFrom("a", "b", "c"), { minLength: 1 }),
       weight: fc.integer({ min: 1, max: 5 }),
     });
     const capacity = fc.integer({ min: 20, max: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(move, { minLength: 1, maxLength: 8 }), capacity, capacity, capacity, (drawn, a, b, c) => {
         const moves = drawn.map((one, at): SharingMove => ({ ...one, id: id(at) }));
         const left = new Map(Object.entries({ a, b, c }).map(([link, count]) => [link, steps(count)]));

@@ -1,6 +1,6 @@
 import { hostName } from "@trunkline/model";
 import type { Rule } from "@trunkline/model";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { effectsOf } from "./conflicts.ts";
 import { ruleOf, rulesOf } from "./rules.fixture.ts";
@@ -64,8 +64,8 @@ describe("rules that cannot all hold", () => {
       `${kind} must ${vms.join(",")} ${kind === "on" || kind === "off" ? on.join(",") : ""}`.trim(),
     );
 
-  it("are the ones that no placement satisfies", () => {
-    fc.assert(
+  it("are the ones that no placement satisfies", async () => {
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 6 }), (lines) => {
         const rules = rulesOf(...lines);
         expect(satisfiable(rules, new Set(hosts))).toBe(anyPlacement(rules));

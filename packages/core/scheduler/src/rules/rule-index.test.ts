@@ -1,6 +1,6 @@
 import { hostName } from "@trunkline/model";
 import type { Rule } from "@trunkline/model";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
@@ -126,10 +126,10 @@ describe("counts of breaches", () => {
   const numbers = [1, 2, 3, 4, 5, 6];
   const names = hosts.map(({ name }) => name);
 
-  it("are the same after incremental updates and after a new count, and change as predicted", () => {
+  it("are the same after incremental updates and after a new count, and change as predicted", async () => {
     const place = fc.integer({ min: -1, max: 2 });
     const steps = fc.array(fc.tuple(fc.nat(5), fc.nat(2)), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(rule, { maxLength: 5 }),
         fc.array(place, { minLength: 6, maxLength: 6 }),

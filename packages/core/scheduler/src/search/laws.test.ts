@@ -1,13 +1,13 @@
 /** Properties of all plans, checked on random clusters. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BestMoves } from "./best-moves.ts";
 import { LoadsTable, anyLoads, planned } from "./loads.fixture.ts";
 import { sequence } from "./sequence.ts";
 
 describe("every plan", () => {
-  it("respects the capacities after every step, and never makes the score worse", () => {
-    fc.assert(
+  it("respects the capacities after every step, and never makes the score worse", async () => {
+    await fc.assert(
       fc.property(anyLoads, fc.nat(15), (loads, maxMoves) => {
         const { steps, scoreBefore, scoreAfter } = planned(loads, { maxMoves });
         const replayed = new LoadsTable(loads);
@@ -25,8 +25,8 @@ describe("every plan", () => {
     );
   });
 
-  it("leaves nothing to improve, unless a VM could not reach its host", () => {
-    fc.assert(
+  it("leaves nothing to improve, unless a VM could not reach its host", async () => {
+    await fc.assert(
       fc.property(anyLoads, (loads) => {
         const { stuck, table } = planned(loads);
         fc.pre(stuck.length === 0);
@@ -36,8 +36,8 @@ describe("every plan", () => {
     );
   });
 
-  it("is at least as good as repeating the best single move", () => {
-    fc.assert(
+  it("is at least as good as repeating the best single move", async () => {
+    await fc.assert(
       fc.property(anyLoads, fc.nat(8), (loads, maxMoves) => {
         const plan = planned(loads, { maxMoves });
         fc.pre(plan.stuck.length === 0);
@@ -47,8 +47,8 @@ describe("every plan", () => {
     );
   });
 
-  it("starts with the best of all moves", () => {
-    fc.assert(
+  it("starts with the best of all moves", async () => {
+    await fc.assert(
       fc.property(anyLoads, (loads) => {
         const table = new LoadsTable(loads);
         expect(new BestMoves(table).best()?.gain ?? -Infinity).toBeCloseTo(bestGain(table).gain, 9);
@@ -57,12 +57,12 @@ describe("every plan", () => {
     );
   });
 
-  it("leaves no useful move with many hosts, although only likely targets are evaluated each time", () => {
+  it("leaves no useful move with many hosts, although only likely targets are evaluated each time", async () => {
     const many = fc.record({
       hostCount: fc.integer({ min: 100, max: 120 }),
       vms: fc.array(fc.record({ size: fc.integer({ min: 1, max: 9 }), host: fc.nat(9) }), { maxLength: 60 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(many, ({ hostCount, vms }) => {
         const capacities = Array.from({ length: hostCount }, (_, host) => (host % 3 === 0 ? 4 : 20));
         const loads = { sizes: vms.map(({ size }) => size), hosts: vms.map(({ host }) => host), capacities };
@@ -74,9 +74,9 @@ describe("every plan", () => {
     );
   });
 
-  it("reaches the wanted placement, or lists the VMs that cannot reach their host", () => {
-    fc.assert(
-      fc.property(anyLoads, fc.infiniteStream(fc.nat()), (loads, draws) => {
+  it("reaches the wanted placement, or lists the VMs that cannot reach their host", async () => {
+    await fc.assert(
+      fc.property(anyLoads, fc.iterator(fc.nat()), (loads, draws) => {
         const table = new LoadsTable(loads);
         const wanted = Int32Array.from(loads.sizes, () => Number(draws.next().value) % loads.capacities.length);
         const { stuck } = sequence(table, wanted);

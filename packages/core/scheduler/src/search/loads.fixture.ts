@@ -2,7 +2,7 @@
  * The smallest possible table for the search: hosts with a capacity, VMs with a size, and the sum of squared loads as
  * score.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { improveByGain } from "./improve.ts";
 import type { SearchGoals } from "./improve.ts";
 import { inOrder } from "./in-order.ts";

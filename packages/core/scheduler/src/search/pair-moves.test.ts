@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { LoadsTable, anyLoads } from "./loads.fixture.ts";
 import { bestPair } from "./pair-moves.ts";
 
 const enough = 1_000_000;
 
-it("the search for pairs of moves finds the best pair if all can be evaluated, and leaves the table unchanged", () => {
-  fc.assert(
+it("the search for pairs of moves finds the best pair if all can be evaluated, and leaves the table unchanged", async () => {
+  await fc.assert(
     fc.property(anyLoads, (loads) => {
       const table = new LoadsTable(loads);
       const { pair } = bestPair(table, enough);
@@ -20,8 +20,8 @@ it("the search for pairs of moves finds the best pair if all can be evaluated, a
   );
 });
 
-it("the search for pairs of moves returns moves that are possible in this order, or reports that one needs a detour", () => {
-  fc.assert(
+it("the search for pairs of moves returns moves that are possible in this order, or reports that one needs a detour", async () => {
+  await fc.assert(
     fc.property(anyLoads, (loads) => {
       const table = new LoadsTable(loads);
       const { pair } = bestPair(table, enough);

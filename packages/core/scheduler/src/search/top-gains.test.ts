@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { LikelyTargets } from "./likely-targets.ts";
 import { LoadsTable } from "./loads.fixture.ts";
@@ -7,8 +7,8 @@ import { VmsByHost } from "./vms-by-host.ts";
 
 const value = fc.oneof(fc.constant(-Infinity), fc.integer({ min: -5, max: 20 }));
 
-it("the index of gains finds the highest gain after any changes", () => {
-  fc.assert(
+it("the index of gains finds the highest gain after any changes", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 300 }), fc.array(fc.tuple(fc.nat(), value, value)), (count, changes) => {
       const gains = new TopGains(count);
       const plain = Array.from({ length: count }, () => -Infinity);
@@ -33,8 +33,8 @@ const cluster = fc.integer({ min: 100, max: 140 }).chain((hostCount) =>
   }),
 );
 
-it("the lists of VMs by host and of likely targets are correct after every move", () => {
-  fc.assert(
+it("the lists of VMs by host and of likely targets are correct after every move", async () => {
+  await fc.assert(
     fc.property(cluster, ({ hostCount, hosts, moves }) => {
       const capacities = Array.from({ length: hostCount }, () => 1_000);
       const table = new LoadsTable({ sizes: hosts.map((_, vm) => (vm % 7) + 1), hosts, capacities });

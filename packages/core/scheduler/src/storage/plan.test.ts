@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import { placeKey, planStorageBalance, planStorageDrain } from "./plan.ts";
@@ -88,7 +88,7 @@ describe("storage balance", () => {
     expect(movesOf(planStorageBalance(state({ disks, refused }), thresholds))).toEqual(["vm3 h1/images fast"]);
   });
 
-  it("never fills a pool above the threshold, even though old files stay, and plans nothing after its own moves", () => {
+  it("never fills a pool above the threshold, even though old files stay, and plans nothing after its own moves", async () => {
     const spaces = fc.tuple(
       fc.integer({ min: 0, max: 1_000 }),
       fc.integer({ min: 0, max: 1_000 }),
@@ -99,7 +99,7 @@ describe("storage balance", () => {
     const sum = (moves: readonly { readonly bytes: number }[]): number =>
       moves.reduce((all, { bytes }) => all + bytes, 0);
     const wrong: unknown[] = [];
-    for (const [free, found] of fc.sample(fc.tuple(spaces, sizes), { numRuns: 300 })) {
+    for (const [free, found] of await fc.sample(fc.tuple(spaces, sizes), { numRuns: 300 })) {
       const disks = found.map(([size, at], index) => disk(index, size, { pool: `h1/${names[at]}` }));
       const before = state({
         spaces: names.map((name, at) => space(name, free[at] ?? 0)),

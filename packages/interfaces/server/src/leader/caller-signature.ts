@@ -50,7 +50,7 @@ export class CallerSigner {
   constructor(controller: string, clock: Clock) {
     const { privateKey, publicKey } = generateKeyPairSync("ed25519");
     this.controller = controller;
-    this.publicKey = publicKey.export({ type: "spki", format: "pem" }).toString();
+    this.publicKey = publicKey.export({ type: "spki", format: "pem" });
     this.#privateKey = privateKey;
     this.#clock = clock;
   }

@@ -12,7 +12,7 @@ import {
 } from "@trunkline/fabric";
 import type { ConfigChange, Endpoint, Fabric } from "@trunkline/fabric";
 import { importConfigs } from "@trunkline/importers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hasDesigns, readDesigns } from "./public-designs.fixture.ts";
 import { fabricReport } from "./report.ts";
@@ -69,7 +69,7 @@ function workingPaths(fabric: Fabric, servers: readonly Endpoint[]): readonly st
 test.skipIf(!hasDesigns)(
   "printed commands in any order, and the removal of unused VLANs, lose no path",
   { timeout: 1_500_000 },
-  () => {
+  async () => {
     let gained = 0;
     for (const design of readDesigns().values()) {
       const healthy = importConfigs(design);
@@ -87,12 +87,16 @@ test.skipIf(!hasDesigns)(
       const [changes = []] =
         faults.length === 0
           ? []
-          : fc.sample(fc.shuffledSubarray([...faults], { minLength: 1, maxLength: Math.min(4, faults.length) }), 1);
+          : await fc.sample(fc.shuffledSubarray([...faults], { minLength: 1, maxLength: Math.min(4, faults.length) }), {
+              numRuns: 1,
+            });
       const planted = changes.flatMap((change) => renderChange(healthy.fabric, change));
       const switches = importedWith(planted);
       const fabric = { ...switches.fabric, endpoints: servers };
       const { problems, sprawl } = fabricReport(fabric, { ...switches, rows: new Map(), switches });
-      const [shuffled = []] = fc.sample(fc.shuffledSubarray([...problems], { minLength: problems.length }), 1);
+      const [shuffled = []] = await fc.sample(fc.shuffledSubarray([...problems], { minLength: problems.length }), {
+        numRuns: 1,
+      });
       const repaired = workingPaths(
         importedWith([...planted, ...shuffled.flatMap(({ commands }) => commands)]).fabric,
         servers,

@@ -2,7 +2,7 @@
  * The migration checks must mention every value of a domain definition that refers to something outside the VM: either
  * a check covers the value, or the value is reported as not checked.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
 import { element, parseDomain, readReferences } from "@trunkline/libvirt";
@@ -123,7 +123,7 @@ describe("a value that refers to something outside the VM", () => {
     const arbitrary = values[kind];
     if (arbitrary === undefined) throw new Error(`${kind} is no kind of value`);
     await fc.assert(
-      fc.asyncProperty(arbitrary, async (value) => {
+      fc.property(arbitrary, async (value) => {
         const reports = (await checksOf(documentWith(place, value))).filter((check) => {
           if (rule !== undefined) return check.rule === rule && check.severity === "block";
           return check.severity !== "pass" && check.message.toLowerCase().includes(value.toLowerCase());

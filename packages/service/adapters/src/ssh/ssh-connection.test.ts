@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hostName } from "@trunkline/model";
 import { SshConnection } from "./ssh-connection.ts";
 import { SshConnections } from "./ssh-connections.ts";
@@ -156,7 +156,7 @@ it("passes any characters in a command unchanged", async () => {
   const connection = connectionWith(standInSsh());
   const word = fc.string({ unit: fc.constantFrom(...Array.from("a '\"\\$`*;&|<>(){}[]!#~\n\t=é")), maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(fc.array(word, { minLength: 1, maxLength: 3 }), async (words) => {
+    fc.property(fc.array(word, { minLength: 1, maxLength: 3 }), async (words) => {
       const { stdout } = await run(connection, ["printf", "%s\\n.", ...words]);
       expect(stdout).toBe(words.map((text) => `${text}\n.`).join(""));
     }),

@@ -42,7 +42,8 @@ export function programStream([program = "", ...args]: readonly string[]): Duple
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     complaint = (complaint + text).slice(-stderrCharacters);
   });
-  const stream = Duplex.from({ writable: child.stdin, readable: child.stdout });
+  // Node also accepts a pair of its own streams, but its types list only web streams.
+  const stream = Duplex.from({ writable: child.stdin, readable: child.stdout } as never);
   child.once("error", (error) => stream.destroy(error));
   child.once("close", (status) => {
     if (status === 0 || stream.destroyed) stream.destroy();

@@ -82,7 +82,8 @@ export class TrustedAgent extends Agent {
 function streamOf(via: readonly string[], command: readonly string[]): Duplex {
   const child = spawnWith(via, command, { stdio: ["pipe", "pipe", "ignore"] });
   assert(child.stdin !== null && child.stdout !== null, "both ends of a connection are pipes");
-  const stream = Duplex.from({ writable: child.stdin, readable: child.stdout });
+  // Node also accepts a pair of its own streams, but its types list only web streams.
+  const stream = Duplex.from({ writable: child.stdin, readable: child.stdout } as never);
   child.once("error", (error) => stream.destroy(error));
   // Each part can emit an error when the connection breaks. The stream's owner has already received it.
   for (const part of [stream, child.stdin, child.stdout]) part.on("error", () => undefined);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostDestination } from "./host-destination.ts";
 
@@ -61,7 +61,7 @@ describe("the address of a host", () => {
     );
   });
 
-  it("keeps any user, host and port in the URI", () => {
+  it("keeps any user, host and port in the URI", async () => {
     const label = fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/);
     const user = fc
       .string({ minLength: 1, maxLength: 20 })
@@ -70,7 +70,7 @@ describe("the address of a host", () => {
       fc.array(label, { minLength: 1, maxLength: 4 }).map((labels) => labels.join(".")),
       fc.ipV4(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(user, host, fc.integer({ min: 1, max: 65_535 }), (login, address, port) => {
         const url = new URL(hostDestination(`${login}@${address}:${port}`).uri);
         expect([decodeURIComponent(url.username), url.hostname, url.port]).toEqual([login, address, String(port)]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hostName, vmId } from "@trunkline/model";
 import type { InventoryHost, VmId } from "@trunkline/model";
 import type { HostSurvey, VmSurvey } from "@trunkline/ports";
@@ -77,11 +77,11 @@ describe("rates", () => {
     expect(later.vms[0]?.cpuUsedRatio).toBe(1);
   });
 
-  test("are never negative, and CPU use never exceeds 1, whatever the counters contain", () => {
+  test("are never negative, and CPU use never exceeds 1, whatever the counters contain", async () => {
     const counter = fc.option(fc.nat({ max: 2 ** 40 }), { nil: undefined });
     const one = fc.record({ cpuTimeNs: counter, rxBytes: counter, txBytes: counter, vcpus: fc.nat({ max: 8 }) });
     const reading = fc.record({ afterMs: fc.nat({ max: 10_000 }), figures: one, cpuBusyNs: counter });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(reading, { minLength: 1, maxLength: 6 }), (readings) => {
         let atMs = 0;
         const answers = readings.map(({ afterMs, figures, cpuBusyNs }) =>
@@ -184,13 +184,13 @@ describe("changes between two readings", () => {
     ]);
   });
 
-  test("lead from the old state to the new one when they are replayed", () => {
+  test("lead from the old state to the new one when they are replayed", async () => {
     const numbers = fc.uniqueArray(fc.nat({ max: 9 }));
     const power = fc.constantFrom("running" as const, "paused" as const, "shutoff" as const);
     const list = fc.tuple(numbers, fc.array(power, { minLength: 10, maxLength: 10 }));
     const vmsOf = ([present, powers]: readonly [readonly number[], readonly ("running" | "paused" | "shutoff")[]]) =>
       present.map((number) => vm(number, { power: powers[number] ?? "running" }));
-    fc.assert(
+    await fc.assert(
       fc.property(list, list, fc.boolean(), (first, second, isSilentBetween) => {
         const before = read(answer(1_000, vmsOf(first)));
         const between = isSilentBetween ? withSilence(before, silence) : before;

@@ -10,9 +10,9 @@ import { networkAlarms } from "../managers/network-alarms.ts";
 import { describeCluster, drawCluster, flooded, portsOf } from "./drawn-cluster.fixture.ts";
 import type { DrawnCluster } from "./drawn-cluster.fixture.ts";
 import { missingVlans } from "./network-problem.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
-const options = { numRuns: 150, unbiased: true, endOnFailure: true };
+const options = { numRuns: 150, plugins: [fc.unbiased()], endOnFailure: true };
 const timeout = 1_500_000;
 const clusters = fc.gen().map((draw) => drawCluster((limit) => draw(fc.nat, limit - 1)));
 const targetsOf = ({ hosts, vms }: DrawnCluster) => hosts.filter((host) => host !== vms[0]);
@@ -95,8 +95,8 @@ function liftedBlocks(drawn: DrawnCluster): readonly string[] {
 test.each([
   ["checks, findings, report, managers, alarms and the check after a wake-up agree", contradictions],
   ["a block holds when an unrelated port cannot be read", liftedBlocks],
-])("%s", { timeout }, (_, violationsIn) => {
-  fc.assert(
+])("%s", { timeout }, async (_, violationsIn) => {
+  await fc.assert(
     fc.property(clusters, (drawn) => {
       expect(violationsIn(drawn)).toEqual([]);
     }),

@@ -3,7 +3,7 @@
  * between two VLANs, a routed link, servers on access ports, trunks that lack VLANs, ports with unread or assumed
  * settings, and devices with complete and incomplete descriptions.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildFabric } from "../../fabric.fixture.ts";
 import type { Device, Fabric, Platform, Port } from "../../fabric.ts";
 import type { PortVlans } from "../../ports.ts";

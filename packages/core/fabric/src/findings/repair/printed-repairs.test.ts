@@ -2,7 +2,7 @@
  * Proposed repairs must be harmless in random networks, even if the description is incomplete. In the real network, a
  * repair must not disconnect endpoints, remove a VLAN that may be in use, or change a routed port.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { arbitraryFabric } from "../../document/arbitrary-fabric.fixture.ts";
 import { indexFabric } from "../../fabric-index.ts";
@@ -60,8 +60,8 @@ describe.each([
   ["bridged networks", drawnNetwork.map(whole), 15],
   ["any valid document", arbitraryFabric.map(whole), 30],
 ] as const)("in %s", (_what, fabrics, numRuns) => {
-  test("proposed repairs do not disconnect endpoints", () => {
-    fc.assert(
+  test("proposed repairs do not disconnect endpoints", async () => {
+    await fc.assert(
       fc.property(fabrics, ({ truth, described }) => {
         const before = connectedPairs(truth);
         for (const repair of printedRepairs(described)) {
@@ -73,8 +73,8 @@ describe.each([
     );
   });
 
-  test("commands name their device, and remove only VLANs that are proven to be unused", () => {
-    fc.assert(
+  test("commands name their device, and remove only VLANs that are proven to be unused", async () => {
+    await fc.assert(
       fc.property(fabrics, ({ described }) => {
         const changes = printedRepairs(described).flat();
         expect(changes.flatMap((change) => faultsOf(described, change))).toEqual([]);
@@ -83,8 +83,8 @@ describe.each([
     );
   });
 
-  test("commands that allow a VLAN on a port remove nothing", () => {
-    fc.assert(
+  test("commands that allow a VLAN on a port remove nothing", async () => {
+    await fc.assert(
       fc.property(fabrics, ({ described }) => {
         const lacking = described.links
           .flatMap(({ a, b }) => [a, b])

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { arbitraryFabric } from "../../document/arbitrary-fabric.fixture.ts";
 import { emptyFabric } from "../../fabric.ts";
@@ -42,8 +42,8 @@ const segment = (name: string, vlan: number, facts: Partial<Segment> = {}): Segm
 });
 
 describe("sanitizeFabric", () => {
-  it("does not change a valid fabric", () => {
-    fc.assert(
+  it("does not change a valid fabric", async () => {
+    await fc.assert(
       fc.property(arbitraryFabric, (fabric) => {
         const notes = noteList();
         expect(sortedFabric(sanitizeFabric(fabric, notes))).toEqual(sortedFabric(fabric));
@@ -378,7 +378,7 @@ const anyGateway = fc.record(
 );
 
 describe("sanitizeFabric: random data", () => {
-  it("returns a fabric that can be written as a document", () => {
+  it("returns a fabric that can be written as a document", async () => {
     const parts = fc.record({
       segments: unique(anySegment),
       devices: unique(anyDevice),
@@ -387,7 +387,7 @@ describe("sanitizeFabric: random data", () => {
         maxLength: 4,
       }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, ({ segments, devices, gateways, cables }) => {
         const ends = devices.flatMap(({ name, ports }) => ports.map((port) => ({ device: name, port: port.name })));
         const links = cables.flatMap(([a, b, kind]) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { VirtualNetwork, VmNic } from "@trunkline/model";
 import { facts, networking, vm } from "../facts.fixture.ts";
@@ -59,8 +59,8 @@ const answers = fc.record({
 const removalCommand = /\b(?:del|delete|del-br|del-port|nomaster|undefine|destroy|detach)\b|>/u;
 
 describe("nicsAttachable", () => {
-  it("reports on every NIC, prints commands for the right kind of bridge, and removes nothing", () => {
-    fc.assert(
+  it("reports on every NIC, prints commands for the right kind of bridge, and removes nothing", async () => {
+    await fc.assert(
       fc.property(nic, answers, answers, (card, sourceNetworking, targetNetworking) => {
         const results = nicsAttachable(facts({ vm: vm({ nics: [card] }), sourceNetworking, targetNetworking }));
         expect(results.length).toBeGreaterThan(0);
@@ -80,10 +80,10 @@ describe("nicsAttachable", () => {
     );
   });
 
-  it("never reports a missing object if the list could not be read", () => {
+  it("never reports a missing object if the list could not be read", async () => {
     const unread = { linux: "no shell", openvswitch: "no OVSDB" };
     const silent = networking({ bridges: [], unread, networks: unknown("x"), devices: unknown("x") });
-    fc.assert(
+    await fc.assert(
       fc.property(nic, answers, (card, sourceNetworking) => {
         const results = nicsAttachable(facts({ vm: vm({ nics: [card] }), sourceNetworking, targetNetworking: silent }));
         const blocked = results.filter(({ severity }) => severity === "block");

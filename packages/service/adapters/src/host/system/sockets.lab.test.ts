@@ -90,7 +90,9 @@ describe.skipIf(process.getuid?.() !== 0)("a host with TCP connections", () => {
       "const server = net.createServer(() => server.close()).listen(7002, ready); setTimeout(ready, 9e5)",
     );
     await connect(client, "192.0.2.1", 7_002);
-    await expect.poll(served, { timeout: 120_000 }).toEqual(["the service on TCP port 7002 (used by 192.0.2.2)"]);
+    await expect
+      .poll(async () => await served(), { timeout: 120_000 })
+      .toEqual(["the service on TCP port 7002 (used by 192.0.2.2)"]);
   });
 
   it("does not serve its NFS server, which calls it back", async () => {

@@ -1,5 +1,5 @@
 import type { HostFiles } from "@trunkline/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareImages } from "./disk-compare.ts";
 import { mounted, filesOf } from "../../../../adapters/src/host/files/disk-host.fixture.ts";
@@ -95,7 +95,7 @@ describe("an image with the same path on two hosts", () => {
         }),
       );
     const wrong: unknown[] = [];
-    for (const [source, target] of fc.sample(fc.tuple(one, one), { numRuns: 500 })) {
+    for (const [source, target] of await fc.sample(fc.tuple(one, one), { numRuns: 500 })) {
       const found = await compareImages([filesWith(source), path], [filesWith(target), path], true, never);
       // Two machines cannot have the same local file system, so such pairs are skipped.
       const isPossible =

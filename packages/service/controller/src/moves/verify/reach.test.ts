@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import { judgeReach, wayBack } from "./reach.ts";
@@ -20,8 +20,8 @@ const missed = { from: "elsewhere", nic: "", answeredBefore: true, answeredAfter
 const silentSource = { ...missed, by: "kvm1", from: "source", lastAnswerAt: null } as const;
 
 describe("a migrated VM", () => {
-  it("is reachable only if it answers from outside its host, and unreachable only if its network worked before", () => {
-    fc.assert(
+  it("is reachable only if it answers from outside its host, and unreachable only if its network worked before", async () => {
+    await fc.assert(
       fc.property(fc.array(observation, { maxLength: 6 }), (all) => {
         const { reached, check } = judgeReach(move, all, "nobody listened");
         const outside = all.filter(({ from }) => from !== "target");
