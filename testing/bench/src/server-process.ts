@@ -43,7 +43,7 @@ export async function withServer<T>(
   use: (server: ServerProcess) => Promise<T>,
 ): Promise<T> {
   const child = fork(module, args, {
-    execArgv: ["--conditions=source", "--import", "tsx"],
+    execArgv: ["--conditions=source"],
     stdio: ["ignore", "ignore", "inherit", "ipc"],
     signal,
   });

@@ -195,8 +195,8 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
   async function dyingController(at: Pick<Death, "when" | "record" | "signal">) {
     const death: Death = { ...at, lab: name, state, move: { vm, disk: "vda", to: await otherPool() } };
     const script = fileURLToPath(new URL("testing/dying-controller.fixture.ts", import.meta.url));
-    const loader = ["--no-warnings", "--conditions=source", "--import", import.meta.resolve("tsx")];
-    const child = spawn(process.execPath, [...loader, script, JSON.stringify(death)], { timeout: 200_000 });
+    const flags = ["--no-warnings", "--conditions=source"];
+    const child = spawn(process.execPath, [...flags, script, JSON.stringify(death)], { timeout: 200_000 });
     const ended = Promise.all([text(child.stdout), once(child, "exit")]).then(([printed]) => documentIn(printed));
     const [phase = "", path = ""] = String(await once(child.stderr, "data"))
       .trim()

@@ -123,7 +123,7 @@ it(
     const options = "--noEmit --strict --target es2026 --module nodenext --allowImportingTsExtensions --types node";
     await run([join(packages, "typescript/bin/tsc"), ...options.split(" "), "program.ts"]);
     await using proxy = await extendingProxy();
-    const output = await run(["--import", "tsx", "program.ts", "web-01"], { URL: proxy.url, TOKEN: token });
+    const output = await run(["program.ts", "web-01"], { URL: proxy.url, TOKEN: token });
     expect(output).toMatch(/^web-01: completed, runs on \w+\n$/);
     expect(proxy.answers.length).toBeGreaterThan(3);
     expect(proxy.answers.flatMap(faultsOf)).toEqual([]);

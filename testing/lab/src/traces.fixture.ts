@@ -44,11 +44,10 @@ export async function killUp(
   const program = `import { labUp } from ${JSON.stringify(index)};
     const log = (line) => { if (${moment}.test(line)) process.kill(process.pid, "SIGKILL"); };
     await labUp({ ...${JSON.stringify(options)}, log });`;
-  const child = spawn(
-    process.execPath,
-    ["--conditions=source", "--import", "tsx", "--input-type=module", "--eval", program],
-    { cwd: fileURLToPath(new URL("../../..", import.meta.url)), stdio: ["ignore", "ignore", "inherit"] },
-  );
+  const child = spawn(process.execPath, ["--conditions=source", "--input-type=module", "--eval", program], {
+    cwd: fileURLToPath(new URL("../../..", import.meta.url)),
+    stdio: ["ignore", "ignore", "inherit"],
+  });
   const ended = await new Promise<NodeJS.Signals | null>((resolve) => {
     child.once("exit", (_code, signal) => resolve(signal));
   });

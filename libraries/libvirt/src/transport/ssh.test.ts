@@ -189,11 +189,9 @@ async function dialingProgram(folder: string, code: string) {
     const ssh = dialSsh(parseLibvirtUri("qemu+ssh://h1/system"), { command: ${JSON.stringify(join(folder, "ssh"))} }, false);
     ssh.once("data", () => console.log("ready"));
     ${code}`;
-  const program = spawn(
-    process.execPath,
-    ["--conditions=source", "--import", "tsx", "--input-type=module", "-e", script],
-    { detached: true },
-  );
+  const program = spawn(process.execPath, ["--conditions=source", "--input-type=module", "-e", script], {
+    detached: true,
+  });
   undo.push(() => void program.kill("SIGKILL"));
   await once(program.stdout, "data");
   const { pid } = program;

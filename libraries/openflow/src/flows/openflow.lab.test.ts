@@ -200,7 +200,7 @@ describe.skipIf(!isRoot)("a real Open vSwitch (needs root)", () => {
       await client.addFlows([{ cookie: 9n, priority: 9, match: {}, actions: [{ kind: "normal" }] }]);
       console.log((await client.dumpFlows()).length);
       await client.close();`;
-    const node = [process.execPath, "--conditions=source", "--import", "tsx", "--input-type=module", "-e", script];
+    const node = [process.execPath, "--conditions=source", "--input-type=module", "-e", script];
     expect(await lab.inside(node)).toBe("2\n");
     expect(await lab.flows()).toHaveLength(2);
     await lab.vsctl("del-controller", "br0");

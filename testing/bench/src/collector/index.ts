@@ -145,7 +145,7 @@ const residentMiB = (): number => process.memoryUsage().rss / 2 ** 20;
 
 /**
  * The target of 400 MiB, less the 70 MiB that this benchmark takes at its start when it is bundled like the program.
- * Run from source, it starts with about 170 MiB more, which belong to the TypeScript loader.
+ * Run from source, it needs more memory, because Node also strips the types.
  */
 const growthMiB = 330;
 const hosts = 1_000;

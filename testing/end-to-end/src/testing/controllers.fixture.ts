@@ -94,7 +94,7 @@ export class Controllers {
     const observe = { intervalMs: 1_000 };
     writeFileSync(config, JSON.stringify({ listen: { port: 0 }, store, observe, failover, ...this.#settings }));
     const child = fork(program, [config, state], {
-      execArgv: ["--conditions=source", "--import", import.meta.resolve("tsx")],
+      execArgv: ["--conditions=source"],
       serialization: "advanced",
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });

@@ -1,7 +1,4 @@
-/**
- * Programs of this package that run as separate processes. In a source tree they run with tsx, in a release as bundled
- * files.
- */
+/** Programs of this package that run as separate processes. A release has them as bundled files. */
 import { fileURLToPath } from "node:url";
 
 const sources = {
@@ -15,6 +12,6 @@ const sources = {
 export function ownProgram(name: keyof typeof sources): readonly string[] {
   const isSource = import.meta.url.endsWith(".ts");
   const program = isSource ? sources[name] : `../../../../dist/program/lab-${name}.mjs`;
-  const loader = isSource ? ["--conditions=source", "--import", import.meta.resolve("tsx")] : [];
-  return [process.execPath, ...loader, fileURLToPath(new URL(program, import.meta.url))];
+  const flags = isSource ? ["--conditions=source"] : [];
+  return [process.execPath, ...flags, fileURLToPath(new URL(program, import.meta.url))];
 }

@@ -52,7 +52,7 @@ describe("the state file", () => {
         if (pid < 200) state.forgetProcess(host, "libvirtd");
       }`;
     const call = promisify(execFile);
-    const line = ["--conditions=source", "--import", import.meta.resolve("tsx"), "--input-type=module", "-e", program];
+    const line = ["--conditions=source", "--input-type=module", "-e", program];
     await Promise.all(hosts.map(async (host) => await call(process.execPath, [...line, join(root, "demo"), host])));
     const { processes } = StateFile.open(join(root, "demo"))?.state ?? {};
     expect(processes?.map(({ node, pid }) => [node, pid])).toEqual(hosts.map((host) => [host, 200]));

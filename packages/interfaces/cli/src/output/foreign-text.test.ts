@@ -33,7 +33,7 @@ it("our colours and line breaks stay, and those of a value become text", () => {
     import { terminalText } from "./lines.ts";
     const foreign = process.argv[1];
     process.stdout.write(terminalText([colours.red("BLOCK") + " " + foreign, ["", colours.bold(foreign)], "Büro 東京"]));`;
-  const words = ["--conditions=source", "--import", "tsx", "--input-type=module", "--eval", script, foreign];
+  const words = ["--conditions=source", "--input-type=module", "--eval", script, foreign];
   const options = { cwd: import.meta.dirname, env: { FORCE_COLOR: "1" }, encoding: "utf8" } as const;
   expect(execFileSync(process.execPath, words, options)).toBe(
     `\u001B[31mBLOCK\u001B[39m ${shown}\n\n\u001B[1m${shown}\u001B[22m\nBüro 東京`,

@@ -13,11 +13,11 @@ describe("a store on a full file system", () => {
     const place = folder.file("small");
     mkdirSync(place);
     try {
-      const loader = `--conditions=source --import ${import.meta.resolve("tsx")}`;
+      const flags = "--conditions=source";
       const script = 'mount -t tmpfs -o size=2m tmpfs "$1" && exec "$2" $3 "$4" "$1"';
       const { stdout } = await promisify(execFile)(
         "unshare",
-        ["-m", "sh", "-c", script, "sh", place, process.execPath, loader, filler],
+        ["-m", "sh", "-c", script, "sh", place, process.execPath, flags, filler],
         { timeout: 120_000 },
       );
       const results = JSON.parse(stdout) as { written: number; whileFull: { transitions: number; events: number } };

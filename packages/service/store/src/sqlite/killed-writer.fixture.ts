@@ -52,8 +52,8 @@ async function examine(path: string, acknowledged: readonly string[]): Promise<R
 
 /** @returns the records that the writer acknowledged before it was killed. */
 async function killedRound(path: string, round: number): Promise<readonly string[]> {
-  const loader = ["--conditions=source", "--import", import.meta.resolve("tsx")];
-  const child = spawn(process.execPath, [...loader, writer, path, String(round)], {
+  const flags = ["--conditions=source"];
+  const child = spawn(process.execPath, [...flags, writer, path, String(round)], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const closed = once(child, "close");

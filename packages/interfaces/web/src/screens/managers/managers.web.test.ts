@@ -16,7 +16,7 @@ const cluster = {
 };
 
 test("a cluster of Proxmox VE is added, offers none of the manager's own actions, and is removed", async () => {
-  const words = ["--conditions=source", "--import", "tsx", standIn, JSON.stringify(cluster)];
+  const words = ["--conditions=source", standIn, JSON.stringify(cluster)];
   const pve = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void pve.stdin.end());
   const [line] = await once(createInterface(pve.stdout), "line");

@@ -44,7 +44,7 @@ export async function startSimulator(...flags: readonly string[]): Promise<Manag
  */
 export async function startProxmoxProcess(spec: object, prefix: readonly string[] = []): Promise<ProxmoxProcess> {
   const program = fileURLToPath(new URL("../proxmox/stand-in-process.fixture.ts", import.meta.url));
-  const command = [...prefix, process.execPath, "--conditions=source", "--import", "tsx", program];
+  const command = [...prefix, process.execPath, "--conditions=source", program];
   const { greeting, ...server } = await startServer(command, JSON.stringify(spec));
   return {
     ...server,
