@@ -43,12 +43,8 @@ export async function applyChange(
 
 async function waitUntilApplied(connection: OvsdbConnection, wantedCfg: number, options: ApplyOptions): Promise<void> {
   const timeoutMs = options.applyTimeoutMs ?? APPLY_TIMEOUT_MS;
-  // In Node.js 20.20, `AbortSignal.any` holds an `AbortSignal.timeout` only weakly, so the timeout may never fire.
-  const deadline = new AbortController();
-  const timer = setTimeout(() => {
-    deadline.abort();
-  }, timeoutMs);
-  const signal = options.signal === undefined ? deadline.signal : AbortSignal.any([deadline.signal, options.signal]);
+  const deadline = AbortSignal.timeout(timeoutMs);
+  const signal = options.signal === undefined ? deadline : AbortSignal.any([deadline, options.signal]);
   try {
     const monitor = await connection.monitor(
       openVSwitchDatabase,
@@ -70,8 +66,6 @@ async function waitUntilApplied(connection: OvsdbConnection, wantedCfg: number, 
     }
   } catch (error) {
     if (!signal.aborted) throw error;
-  } finally {
-    clearTimeout(timer);
   }
   if (options.signal?.aborted === true) {
     throw new OvsdbError(

@@ -7,7 +7,7 @@
  * - An index belongs to one fabric value. Use a `Placement` argument to move endpoints, and a new index for another
  *   fabric.
  */
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import type { IpAddress } from "./address/ip.ts";
 import { parseAddress, parsePrefix, prefixKey, prefixOf } from "./address/ip.ts";
 import type { Cluster, Device, Endpoint, Fabric, Flow, Gateway, Link, Port, Segment, Service, Site } from "./fabric.ts";
@@ -106,13 +106,13 @@ function newIndex(fabric: Fabric): FabricIndex {
   const portAt = (end: FabricEnd): Port | undefined => ports.get(end.device)?.get(end.port);
   const { links, views, viewsByDevice } = linkTables(fabric.links, siteOf, portAt);
   const sortedEndpoints = sorted(fabric.endpoints);
-  const endpointsByDevice = grouped(sortedEndpoints, ({ device }) => device);
+  const endpointsByDevice = Map.groupBy(sortedEndpoints, ({ device }) => device);
   const endpointsBySegment = new Map<string, Endpoint[]>();
   for (const endpoint of sortedEndpoints)
     for (const segment of new Set(endpoint.nics.map((nic) => nic.segment)))
       append(endpointsBySegment, segment, endpoint);
-  const gatewaysBySegment = grouped(sorted(fabric.gateways), ({ segment }) => segment);
-  const servicesByCluster = grouped(sorted(fabric.services), ({ cluster }) => cluster);
+  const gatewaysBySegment = Map.groupBy(sorted(fabric.gateways), ({ segment }) => segment);
+  const servicesByCluster = Map.groupBy(sorted(fabric.services), ({ cluster }) => cluster);
   const segmentsByVlan = vlanTable(fabric);
   const memory = new Map<MemoTable<unknown>, Map<string | object, unknown>>();
   const answering = once(() => answeringDevices(fabric));
@@ -214,7 +214,7 @@ function linkTables(
   const inOrder = [...views]
     .toSorted(([left], [right]) => (left < right ? -1 : 1))
     .flatMap(([, ends]) => [...ends.values()]);
-  return { links, views, viewsByDevice: grouped(inOrder, ({ near }) => near.device) };
+  return { links, views, viewsByDevice: Map.groupBy(inOrder, ({ near }) => near.device) };
 }
 
 function view(
@@ -243,7 +243,7 @@ function view(
 function vlanTable({ sites, devices, segments }: Fabric) {
   const places = new Set([undefined, ...sites.map(({ name }) => name), ...devices.map(({ site }) => site)]);
   const inOrder = sorted(segments);
-  return new Map([...places].map((site) => [site, grouped(inOrder, (segment) => vlanIn(segment, site))]));
+  return new Map([...places].map((site) => [site, Map.groupBy(inOrder, (segment) => vlanIn(segment, site))]));
 }
 
 function prefixTable(segments: readonly Segment[]): (address: IpAddress) => readonly Segment[] {

@@ -1,5 +1,4 @@
 /** Applies the sites and link capacities that an operator has set. They take precedence over all other sources. */
-import { grouped } from "@trunkline/model";
 import { parseRate } from "./document/units.ts";
 import type { Fabric } from "./fabric.ts";
 import { endName } from "./ports.ts";
@@ -58,7 +57,7 @@ export function unmatchedEntries(
 function withSites(fabric: Fabric, entries: readonly string[]): Fabric {
   if (entries.length === 0) return fabric;
   const set = new Map(entries.map(partsOf));
-  const cables = grouped(
+  const cables = Map.groupBy(
     fabric.links.flatMap(({ a, b }) => [[a.device, b.device] as const, [b.device, a.device] as const]),
     ([near]) => near,
   );

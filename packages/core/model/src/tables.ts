@@ -11,10 +11,3 @@ export function append<Key, Item>(table: Map<Key, Item[]>, key: Key, item: Item)
   if (list === undefined) table.set(key, [item]);
   else list.push(item);
 }
-
-/** Like `Map.groupBy`, which needs Node 21. */
-export function grouped<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const table = new Map<Key, Item[]>();
-  for (const item of items) append(table, keyOf(item), item);
-  return table;
-}

@@ -54,5 +54,4 @@ export type { ClaimRules } from "./provider-account.ts";
 export { silentLog } from "./service-log.ts";
 export type { ServiceLog } from "./service-log.ts";
 export { sharedLimits } from "./limits.ts";
-export * from "./deferred.ts";
 export type * from "./node-login.ts";

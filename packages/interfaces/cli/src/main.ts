@@ -1,13 +1,12 @@
 import { setMaxListeners } from "node:events";
-import module from "node:module";
+import { enableCompileCache } from "node:module";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { limits } from "./limits.ts";
 
-// Node has this cache since 22.8. Its default folder is in /tmp, where another user could plant code.
-const { enableCompileCache } = module as { readonly enableCompileCache?: (folder: string) => void };
+// The default folder of this cache is in /tmp, where another user could plant code.
 try {
-  enableCompileCache?.(join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trunkline"));
+  enableCompileCache(join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trunkline"));
 } catch {
   // A user without a home folder works without the cache.
 }

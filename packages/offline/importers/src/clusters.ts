@@ -1,5 +1,4 @@
 /** Divides hosts and VMs into the clusters that are planned separately. Pure. */
-import { grouped } from "@trunkline/model";
 import type { Estate, EstateHost, EstateVm } from "./estate.ts";
 import { HostIndex } from "./match-hosts.ts";
 import type { ImportedRule } from "./rules/imported-rule.ts";
@@ -24,16 +23,16 @@ export interface Clusters {
 }
 
 export function clustersOf(estate: Estate, rules: readonly ImportedRule[]): Clusters {
-  const hosts = grouped(estate.hosts, ({ cluster }) => cluster);
-  const vms = grouped(estate.vms, ({ cluster }) => cluster);
+  const hosts = Map.groupBy(estate.hosts, ({ cluster }) => cluster);
+  const vms = Map.groupBy(estate.vms, ({ cluster }) => cluster);
   const clusterOf = new Map(estate.vms.map(({ key, cluster }) => [key, cluster]));
   const parts = rules.flatMap((rule) =>
-    [...grouped(rule.vms, ({ key }) => clusterOf.get(key))].map(([cluster, own]) => ({
+    [...Map.groupBy(rule.vms, ({ key }) => clusterOf.get(key))].map(([cluster, own]) => ({
       cluster,
       rule: { ...rule, vms: own },
     })),
   );
-  const rulesOf = grouped(parts, ({ cluster }) => cluster);
+  const rulesOf = Map.groupBy(parts, ({ cluster }) => cluster);
   const notes = unknownVmNotes(estate, rules);
   const clusters = [...new Set([...hosts.keys(), ...vms.keys()])].toSorted().map((name) => {
     const index = new HostIndex(hosts.get(name));

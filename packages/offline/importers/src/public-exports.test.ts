@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { grouped } from "@trunkline/model";
 import { afterAll, expect, it } from "vitest";
 import { clustersOf } from "./clusters.ts";
 import { readEstate } from "./read-estate.ts";
@@ -55,7 +54,7 @@ it.for(["rvtools-cloud-lab.xlsx", "rvtools-workshop.xlsx", "rvtools-libreoffice.
     const running = estate.vms.filter(({ power }) => power === "running");
     const vlans = running.flatMap(({ networks }) => networks).filter(({ vlan }) => vlan !== "");
     expect(Object.fromEntries(vlans.map(({ name, vlan }) => [name, Number(vlan)]))).toEqual(vlanOfUsedNetworks ?? {});
-    const byHost = [...grouped(running, ({ host }) => host)].map(
+    const byHost = [...Map.groupBy(running, ({ host }) => host)].map(
       ([host, vms]) => [host, sum(vms, (vm) => vm.memoryMiB)] as const,
     );
     expect(Object.fromEntries(byHost)).toMatchObject(runningMemoryMiBByHost ?? {});

@@ -1,4 +1,4 @@
-import { TrunklineError, grouped } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
 import { holdsMemory } from "./estate.ts";
 import type { Estate } from "./estate.ts";
 import { HostIndex } from "./match-hosts.ts";
@@ -83,7 +83,7 @@ function checkHasVms({ vms }: Estate, paths: readonly string[], notes: Notes): v
 
 /** VMs on hosts that are not in the list lose their host. */
 function withMatchedHosts(estate: Estate, notes: Notes): Estate {
-  const clusters = grouped(estate.hosts, ({ cluster }) => cluster);
+  const clusters = Map.groupBy(estate.hosts, ({ cluster }) => cluster);
   const indexes = new Map([...clusters].map(([cluster, hosts]) => [cluster, new HostIndex(hosts)]));
   const vms = estate.vms.map((vm) => ({ ...vm, host: indexes.get(vm.cluster)?.only(vm.host)?.name ?? "" }));
   const lost = estate.vms.filter((vm, at) => holdsMemory(vm) && vms[at]?.host === "");

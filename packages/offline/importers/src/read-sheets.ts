@@ -1,7 +1,7 @@
 /** Finds the tables in files, folders and archives. The content decides about the format, not the name. */
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { TrunklineError, decodeText, grouped, messageOf, sizeText } from "@trunkline/model";
+import { TrunklineError, decodeText, messageOf, sizeText } from "@trunkline/model";
 import { limits } from "./limits.ts";
 import { readCsv } from "./tables/read-csv.ts";
 import { readList } from "./tables/read-list.ts";
@@ -22,7 +22,7 @@ export interface ReadSheets {
 export function readSheets(paths: readonly string[], wanted: Wanted): ReadSheets {
   const store = new CellStore();
   const files = [...new Map(paths.flatMap(filesIn).map((file) => [resolve(file.path), file])).values()];
-  const sameNamed = grouped(files, ({ path }) => basename(path));
+  const sameNamed = Map.groupBy(files, ({ path }) => basename(path));
   const found = files.map(({ path, isTable }): ReadSheets => {
     const file = sameNamed.get(basename(path))?.length === 1 ? basename(path) : path;
     if (!isTable || !wanted.isWanted(basename(path))) return { sheets: [], skipped: [file] };

@@ -1,6 +1,6 @@
 /** Makes a snapshot of a cluster, as if Trunkline had observed the hosts and VMs of another system. Pure. */
 import { createHash } from "node:crypto";
-import { grouped, hostName, vmId, noHosts } from "@trunkline/model";
+import { hostName, vmId, noHosts } from "@trunkline/model";
 import type { HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { Cluster } from "./clusters.ts";
 import { holdsMemory } from "./estate.ts";
@@ -9,7 +9,7 @@ import type { EstateHost, EstateVm } from "./estate.ts";
 export function snapshotOf({ hosts, vms, rules }: Cluster, takenAt: string): Snapshot {
   const names = new Set(hosts.map(({ name }) => name));
   const placed = vms.filter((vm) => !holdsMemory(vm) || names.has(vm.host));
-  const byHost = grouped(placed.filter(holdsMemory), ({ host }) => host);
+  const byHost = Map.groupBy(placed.filter(holdsMemory), ({ host }) => host);
   return {
     version: 1,
     sequence: 1,

@@ -1,5 +1,4 @@
 /** Names the files and sheets that were given but not used, with the reason if it is known. Pure. */
-import { grouped } from "@trunkline/model";
 import { someNames } from "./notes.ts";
 import type { Notes } from "./notes.ts";
 import type { ReadSheets } from "./read-sheets.ts";
@@ -29,7 +28,7 @@ export function noteUnused(
   };
   const isUsed = (sheet: Sheet): boolean => kinds.some((kind) => hasTable(sheet, kind));
   const unknown = "it contains no table that this command reads";
-  for (const [file, own] of grouped(sheets, (sheet) => sheet.file)) {
+  for (const [file, own] of Map.groupBy(sheets, (sheet) => sheet.file)) {
     const unused = own.filter((sheet) => !isUsed(sheet));
     if (own.length > 1 && unused.length === own.length) add(file, unknown);
     else

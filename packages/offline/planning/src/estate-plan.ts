@@ -5,7 +5,7 @@
 import { readConfig } from "@trunkline/config";
 import { Rooms, neverSlept, noPrediction, placeVms, planPower } from "@trunkline/scheduler";
 import type { Outlook } from "@trunkline/scheduler";
-import { grouped, hostName } from "@trunkline/model";
+import { hostName } from "@trunkline/model";
 import type {
   BalancePlan,
   BalanceThreshold,
@@ -77,7 +77,7 @@ export function planCluster(cluster: Cluster, options: PlanOptions): ClusterPlan
   const second = withoutOverflow(after);
   const running = cluster.vms.filter(({ power }) => power === "running");
   const paused = cluster.vms.filter(({ power }) => power === "paused").length;
-  const byHost = grouped(second.snapshot.vms.filter(holdsMemory), ({ host }) => host);
+  const byHost = Map.groupBy(second.snapshot.vms.filter(holdsMemory), ({ host }) => host);
   const listed = new Map(cluster.vms.map((vm) => [idOf(vm), vm]));
   const hosts = known.hosts.map(({ name }) => ({ host: name, vms: byHost.get(name) ?? [] }));
   return {
@@ -146,7 +146,7 @@ function moved(snapshot: Snapshot, { moves }: BalancePlan): Snapshot {
 /** Other systems may assign more memory than a host has. Takes VMs off such hosts, and looks for room elsewhere. */
 function withoutOverflow(snapshot: Snapshot): Placed {
   const excess = new Set<VmObservation>();
-  const byHost = grouped(snapshot.vms.filter(holdsMemory), ({ host }) => host);
+  const byHost = Map.groupBy(snapshot.vms.filter(holdsMemory), ({ host }) => host);
   for (const { name, figures } of snapshot.hosts) {
     const vms = byHost.get(name) ?? [];
     let missingMiB = vms.reduce((sum, vm) => sum + vm.memoryMiB, 0) - (figures?.memoryMiB ?? 0);

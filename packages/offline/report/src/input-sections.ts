@@ -1,5 +1,4 @@
 /** The sections about the limits of the report: open questions, and the files that were read. */
-import { grouped } from "@trunkline/model";
 import type { OpenQuestion } from "./data/open-questions.ts";
 import type { FabricReport } from "./data/report.ts";
 import type { InputFile } from "./data/sources.ts";
@@ -92,12 +91,12 @@ export function filesSection({ files, notes }: FabricReport): Markup {
     const own = files.filter((file) => file.kind === kind);
     return own.length === 0 ? [] : [[title, own.length, namesOf(own)]];
   });
-  const unused = grouped(
+  const unused = Map.groupBy(
     files.filter(({ kind }) => kind === "unused"),
     ({ why }) => why,
   );
   const versions = files.flatMap(({ name, version }) => (version === undefined ? [] : [[name, version]]));
-  const remarks = [...grouped(notes, ({ message }) => message)];
+  const remarks = [...Map.groupBy(notes, ({ message }) => message)];
   return section(
     "files",
     "Files",

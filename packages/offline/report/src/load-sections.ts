@@ -1,5 +1,4 @@
 /** The sections about link load during evacuations, and about VLAN sprawl. */
-import { grouped } from "@trunkline/model";
 import type { Evacuation, EvacuationLink } from "./data/evacuations.ts";
 import type { FabricReport } from "./data/report.ts";
 import { markup } from "./markup.ts";
@@ -109,7 +108,7 @@ function evacuationPart({ host, alike, vms, moved, durationMs, links, leftOut }:
     table(["Link", "#Speed", "Peak load", "#Above 80 %"], rows),
     omitted(links.length - rows.length, "link with less load", "links with less load"),
     [
-      ...grouped(
+      ...Map.groupBy(
         links.filter(({ qos, advisedLimitBps }) => qos.policy !== undefined || advisedLimitBps !== undefined),
         qosText,
       ),
@@ -142,7 +141,7 @@ function qosText({ qos: { state, policy, limitBps = 0 }, advisedLimitBps, capaci
 }
 
 export function sprawlSection({ sprawl, unchecked }: FabricReport): Markup {
-  const alike = [...grouped(sprawl, ({ unusedVlans, unused }) => unusedVlans ?? unused).values()];
+  const alike = [...Map.groupBy(sprawl, ({ unusedVlans, unused }) => unusedVlans ?? unused).values()];
   const rows = alike.slice(0, sprawlRowsShown).map((trunks): readonly Content[] => [
     trunks[0]?.unused,
     shortened(trunks[0]?.unusedVlans?.replaceAll(",", ", ") ?? "the trunk allows all", 60),

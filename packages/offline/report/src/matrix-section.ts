@@ -1,6 +1,5 @@
 /** The matrices of VLANs and hosts or switches, and the VMs that some hosts would cut off. */
 import { rangeText } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { FabricReport } from "./data/report.ts";
 import type { ClusterMatrix, MatrixCell, MatrixRow, VlanMatrix } from "./data/vlan-matrix.ts";
 import { joined, markup } from "./markup.ts";
@@ -132,7 +131,7 @@ function matrix(report: FabricReport, { columns, rows }: VlanMatrix, one: string
 
 function matrixTable(report: FabricReport, { columns, rows }: VlanMatrix): Content {
   const alike = [
-    ...grouped(rows, (row) =>
+    ...Map.groupBy(rows, (row) =>
       rows.length <= shown.rows ? row : row.cells.map(({ state, problem }) => `${state}${problem}`).join(),
     ).values(),
   ];

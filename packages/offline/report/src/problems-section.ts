@@ -1,4 +1,3 @@
-import { grouped } from "@trunkline/model";
 import type { Problem } from "./data/problems.ts";
 import type { FabricReport } from "./data/report.ts";
 import { markup } from "./markup.ts";
@@ -74,7 +73,7 @@ export function problemsSection({ problems }: FabricReport): Markup {
 /** Keeps many findings of one rule from hiding the other rules. */
 function firstOfEachRule(problems: readonly Problem[], count: number = shown.problemsOfRule): readonly Problem[] {
   if (problems.length <= shown.rows) return problems;
-  const groups = grouped(problems, ({ rule, severity, certainty }) => `${rule} ${severity} ${certainty}`);
+  const groups = Map.groupBy(problems, ({ rule, severity, certainty }) => `${rule} ${severity} ${certainty}`);
   return [...groups.values()].flatMap((group) => group.slice(0, count)).sort((a, b) => a.number - b.number);
 }
 

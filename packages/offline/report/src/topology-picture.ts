@@ -1,5 +1,4 @@
 /** Draws the topology: sites side by side, each with its rows of switches above its hosts. */
-import { grouped } from "@trunkline/model";
 import type { FabricReport } from "./data/report.ts";
 import type { TopologyLine, TopologyNode } from "./data/topology.ts";
 import { markup } from "./markup.ts";
@@ -62,8 +61,8 @@ export function topologySection(report: FabricReport): Markup {
 }
 
 function layoutOf({ topology: { nodes, edges } }: FabricReport): Layout {
-  const sites = [...grouped(nodes, ({ site }) => site)].map(([site, members]) => {
-    const rows = [...grouped(members, ({ row }) => row)].sort(([a], [b]) => b - a).map(([, row]) => row);
+  const sites = [...Map.groupBy(nodes, ({ site }) => site)].map(([site, members]) => {
+    const rows = [...Map.groupBy(members, ({ row }) => row)].sort(([a], [b]) => b - a).map(([, row]) => row);
     const columns = Math.max(...rows.map(({ length }) => length));
     const width = columns * (size.width + size.across) - size.across + 2 * size.frame;
     return {

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { parseFabricDocument, writeFabricDocument } from "@trunkline/fabric";
 import { importConfigs } from "@trunkline/importers";
 import type { SavedFile } from "@trunkline/importers";
-import { grouped, messageOf, TrunklineError } from "@trunkline/model";
+import { messageOf, TrunklineError } from "@trunkline/model";
 import { atMost } from "../bench-result.ts";
 import type { BenchResult } from "../bench-result.ts";
 import { compareWithAvd } from "./avd.ts";
@@ -31,7 +31,7 @@ export function corpusResult(folder: string): BenchResult {
       return [];
     }
   });
-  const platforms = [...grouped(devices, ({ platform }) => platform)].map(([platform, own]) => {
+  const platforms = [...Map.groupBy(devices, ({ platform }) => platform)].map(([platform, own]) => {
     const ports = own.flatMap((device) => device.ports);
     return {
       platform,
@@ -40,7 +40,7 @@ export function corpusResult(folder: string): BenchResult {
       unknown: ports.filter(({ vlans }) => vlans.kind === "unknown").length,
     };
   });
-  const examples = [...grouped(files, ({ name }) => dirname(name))]
+  const examples = [...Map.groupBy(files, ({ name }) => dirname(name))]
     .filter(([path]) => existsSync(join(path, "../structured_configs")))
     .map(([path, own]) => compareWithAvd(join(path, "../.."), importConfigs(own).fabric));
   const differences = examples.flatMap((example) => example.differences);

@@ -10,7 +10,6 @@ import { carries, checkFabric, indexFabric, renderChange } from "@trunkline/fabr
 import type { Device, Endpoint, Fabric, FabricEnd, Link, Port } from "@trunkline/fabric";
 import { importConfigs } from "@trunkline/importers";
 import type { ConfigImport } from "@trunkline/importers";
-import { grouped } from "@trunkline/model";
 import { atMost } from "../bench-result.ts";
 import type { BenchResult } from "../bench-result.ts";
 import { filesBelow } from "./corpus.ts";
@@ -83,7 +82,10 @@ function removalsIn(
     index.device(device)?.vtep === undefined;
   const missed: string[] = [];
   let removals = 0;
-  for (const trunk of grouped(ends, ({ near }) => `${near.device}\n${index.port(near)?.lag ?? near.port}`).values()) {
+  for (const trunk of Map.groupBy(
+    ends,
+    ({ near }) => `${near.device}\n${index.port(near)?.lag ?? near.port}`,
+  ).values()) {
     const [first] = trunk;
     const port = first === undefined ? undefined : index.port(first.near);
     const file = imported.places.get(first?.near.device ?? "")?.device.file;
@@ -147,7 +149,7 @@ function hostsFor({ fabric, openTrunks }: ConfigImport): Pick<Fabric, "devices" 
     const lag = index.port(end)?.lag;
     return lag === undefined ? textOf(end) : `${index.device(end.device)?.mlag ?? end.device}\n${lag}`;
   };
-  for (const ends of grouped(
+  for (const ends of Map.groupBy(
     openTrunks.map(({ device, port }) => ({ device, port })),
     groupOf,
   ).values()) {

@@ -1,7 +1,6 @@
 /** Sends traffic between two endpoints of a lab, and measures the frames that it causes on each link. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, VlanCounter } from "@trunkline/lab";
-import { grouped } from "@trunkline/model";
 import type { Pair } from "./cases.ts";
 import { directionKey } from "./expectation.ts";
 import type { Frames } from "./expectation.ts";
@@ -43,7 +42,7 @@ export async function* measurePairs(
       from.kind === "vm" ? await lab.sendFromVm(from.name, traffic) : await lab.sendFromClient(traffic, from.name);
     return sent ?? { sent: 0, received: 0 };
   };
-  const bySender = grouped(pairs, ({ from }) => from.name);
+  const bySender = Map.groupBy(pairs, ({ from }) => from.name);
   const warmUps = [...bySender.values()].map(async (own) => {
     for (const pair of own) await ping(pair, warmUpPackets);
   });

@@ -1,7 +1,6 @@
 /** Three-tier applications in racks below one core switch, and the fabric that sampling would give for them. */
 import { emptyFabric } from "@trunkline/fabric";
 import type { Device, Fabric, Link, MeasuredPeer } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import type { SeededRandom } from "@trunkline/simulator";
 
@@ -75,7 +74,7 @@ export function sampledFabric({ hosts, vms }: Snapshot, talks: readonly Talk[], 
     ...hosts.map(({ name }, host) => cable(name, rackOf(host), hostBps)),
     ...racks.map((rack) => cable(rack, "core", (hostBps * hostsPerRack) / oversubscription)),
   ];
-  const ends = grouped(
+  const ends = Map.groupBy(
     links.flatMap(({ a, b }) => [a, b]),
     ({ device }) => device,
   );

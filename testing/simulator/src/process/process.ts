@@ -3,7 +3,7 @@
  * promises never settle, its timers never fire, and its connections close.
  */
 import type { HostName, VmId } from "@trunkline/model";
-import { SlowCalls, deferred, unlessAborted } from "@trunkline/ports";
+import { SlowCalls, unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
 import type { Host } from "../host/host.ts";
 import { isSlow } from "../host/vm.ts";
@@ -140,7 +140,7 @@ export class ControlLine {
     const { doing, signal, deadlineMs } = ask;
     const first = await this.get(doing, signal);
     const fail = (why: string): void => answer.reject(unreachable(this.#label, doing, why));
-    const [answer, onAbort] = [deferred<T>(), (): void => fail("the request was cancelled")];
+    const [answer, onAbort] = [Promise.withResolvers<T>(), (): void => fail("the request was cancelled")];
     if (signal.aborted) throw unreachable(this.#label, doing, "the request was cancelled");
     const unlimited = { ...ask, signal: new AbortController().signal, deadlineMs: null };
     const giveUp = this.#slowCallsOf(first).add(`${ask.name} ${ask.vm}`, async (line) => {

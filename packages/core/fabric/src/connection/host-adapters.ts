@@ -1,5 +1,4 @@
 /** The hosts' own adapters for migrations, storage and management, with the device that each must reach. */
-import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { DeviceInterface } from "../fabric.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
@@ -28,7 +27,7 @@ export function hostAdapters(index: FabricIndex, cluster: readonly string[]): re
       : [...own, { ...migration, host, isMigration: true }];
   });
   const isRouted = new Set(adapters.flatMap(({ isMigration, segment }) => (isMigration ? [segment] : []))).size > 1;
-  return [...grouped(adapters, ({ segment }) => segment)].flatMap(([segment, own]) => {
+  return [...Map.groupBy(adapters, ({ segment }) => segment)].flatMap(([segment, own]) => {
     const { main, possiblePart } = vlanParts(index, domainOfSegment(index, segment));
     const [best] = own.map(({ host }) => possiblePart(host)).sort(byRank);
     const hasServices = main?.hasGateway === true || main?.hasOutsider === true;

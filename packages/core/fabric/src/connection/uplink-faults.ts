@@ -2,7 +2,6 @@
  * Judges the uplinks of one NIC on one host, and names the end of each cable that is wrong. The host chooses an active
  * uplink for each VM or connection, so all of them must carry the VLAN. A standby uplink matters only after a failure.
  */
-import { grouped } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
@@ -110,7 +109,7 @@ function relevantExits(
   )
     return undefined;
   if (!isFlooding) return exits;
-  const groups = [...grouped(exits, ({ port }) => port.lag ?? port.name).values()];
+  const groups = [...Map.groupBy(exits, ({ port }) => port.lag ?? port.name).values()];
   const best = (result: string): readonly NicExit[] | undefined =>
     groups.find((group) => group.every((exit) => exit.isStandby || passes(exit) === "yes" || passes(exit) === result));
   return best("yes") ?? best("unknown") ?? groups.find((group) => group.some(leadsToSwitch)) ?? exits;
@@ -252,5 +251,5 @@ function correction(device: string, port: Port, vlan: number, wanted: number): P
 }
 
 function distinct<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] {
-  return [...grouped(items, keyOf).values()].flatMap(([first]) => first ?? []);
+  return [...Map.groupBy(items, keyOf).values()].flatMap(([first]) => first ?? []);
 }

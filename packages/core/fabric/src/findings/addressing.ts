@@ -2,7 +2,6 @@
  * Rule addressing: an address is outside the subnets of its segment, a next hop is in no connected subnet, or subnets
  * of one VRF overlap. Segments without subnets are not judged.
  */
-import { grouped } from "@trunkline/model";
 import { formatPrefix } from "../address/format.ts";
 import { compareAddresses, parseInterfaceAddress, parsePrefix, prefixContains } from "../address/ip.ts";
 import type { IpAddress, IpPrefix } from "../address/ip.ts";
@@ -63,7 +62,7 @@ function outsideSubnets(index: FabricIndex): readonly Finding[] {
     const subnets = subnetsOf(index, segment);
     return subnets.length > 0 && !subnets.some((subnet) => prefixContains(subnet, parsed));
   });
-  return [...grouped(outside, ({ segment }) => segment)].map(([segment, uses]): Finding => {
+  return [...Map.groupBy(outside, ({ segment }) => segment)].map(([segment, uses]): Finding => {
     const texts = [...new Set(uses.map(({ owner, address }) => `${address.split("/")[0]} of ${owner}`))].sort();
     return {
       ...base,
@@ -76,7 +75,7 @@ function outsideSubnets(index: FabricIndex): readonly Finding[] {
 }
 
 function unreachableNextHops(index: FabricIndex): readonly Finding[] {
-  const memberships = grouped(
+  const memberships = Map.groupBy(
     index.fabric.gateways.flatMap(({ segment, members }) => members.map(({ device }) => ({ device, segment }))),
     ({ device }) => device,
   );
@@ -108,7 +107,7 @@ function overlaps(index: FabricIndex): readonly Finding[] {
     subnetsOf(index, name).map((prefix) => ({ segment: name, vrf, prefix })),
   );
   const findings: Finding[] = [];
-  for (const ofVrf of grouped(subnets, ({ vrf }) => vrf).values()) {
+  for (const ofVrf of Map.groupBy(subnets, ({ vrf }) => vrf).values()) {
     // This order puts each subnet directly before the subnets that it contains.
     const sorted = ofVrf.toSorted(
       (one, other) =>

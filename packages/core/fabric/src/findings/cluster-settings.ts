@@ -1,5 +1,4 @@
 /** The settings that the hosts of a cluster must share, for the rules move-network and port-group. */
-import { grouped } from "@trunkline/model";
 import { formatPrefix } from "../address/format.ts";
 import { parsePrefix } from "../address/ip.ts";
 import { hostAdapters } from "../connection/host-adapters.ts";
@@ -64,7 +63,7 @@ function unequalPortGroups(index: FabricIndex, { hosts }: Cluster): readonly Fin
   });
   const hasVms = (label: string): boolean =>
     hosts.some((host) => index.endpointsAt(host).some(({ nics }) => nics.some(({ network }) => network === label)));
-  return [...grouped(all, ({ network }) => network.name)].flatMap(([label, group]) => {
+  return [...Map.groupBy(all, ({ network }) => network.name)].flatMap(([label, group]) => {
     const keys = new Set(group.flatMap(({ network }) => Object.keys(network.policy ?? {})));
     return unequalSettings(`port group "${label}"`, group, [switchMtu, ...[...keys].map(policySetting)]).map(
       ({ finding, setting }): Finding => ({

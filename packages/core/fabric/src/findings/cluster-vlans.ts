@@ -2,7 +2,7 @@
  * Rule cluster-vlans: looks for the VLANs of a cluster on the switches, although the cables of its hosts are unknown.
  * The hosts must be behind trunks without a link. Which trunks is unknown, so these findings are never certain.
  */
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, Port } from "../fabric.ts";
@@ -37,7 +37,7 @@ export function clusterVlans(index: FabricIndex): readonly Finding[] {
   });
   return [
     ...needs.flatMap(({ cluster, segments }) => atEdge(index, cluster, segments, switches)),
-    ...[...grouped(uses, ({ segment }) => segment)].flatMap(([segment, own]) =>
+    ...[...Map.groupBy(uses, ({ segment }) => segment)].flatMap(([segment, own]) =>
       betweenSwitches(
         known,
         segment,
@@ -146,7 +146,7 @@ function betweenSwitches(
   });
   const gateways = known.gatewaysIn(segment).flatMap(({ members }) => members.map(({ device }) => device));
   const parts = [
-    ...grouped(new Set([...gateways, ...offering]), (device) => partOf(known, segment, device) ?? device).values(),
+    ...Map.groupBy(new Set([...gateways, ...offering]), (device) => partOf(known, segment, device) ?? device).values(),
   ];
   const [[main] = [], ...others] =
     gateways.length > 0 ? parts : parts.toSorted((one, other) => other.length - one.length);
@@ -161,7 +161,7 @@ function betweenSwitches(
       );
     return isGap ? [{ gaps: reach.gaps, devices }] : [];
   });
-  return [...grouped(found, ({ gaps }) => gapsKey(gaps)).values()].flatMap((same) => {
+  return [...Map.groupBy(found, ({ gaps }) => gapsKey(gaps)).values()].flatMap((same) => {
     const [gaps, devices] = [same[0]?.gaps ?? [], same.flatMap((one) => one.devices)];
     return uncertain([...new Set(gaps.map(gapSubject)), segment, ...clusters], {
       message: `${[...new Set(gaps.map((gap) => gapText(known, gap)))].join(", ")}; hosts of ${listText(clusters)} that are connected to ${listText(devices)} are cut off from ${main} in ${segment}`,

@@ -2,7 +2,7 @@
  * Rule duplicate: an address is used twice, or a link joins two segments with the same VLAN number. IP addresses are
  * compared within a VRF, MAC addresses within a segment.
  */
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { parseInterfaceAddress, prefixKey, prefixOf } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { virtualMac } from "../gateway/virtual-mac.ts";
@@ -98,7 +98,7 @@ function adapterAddresses(index: FabricIndex): readonly Finding[] {
       isAdapter: kind === "host",
     })),
   );
-  const users = grouped(ofDevices, ({ address }) => address);
+  const users = Map.groupBy(ofDevices, ({ address }) => address);
   for (const { name, device, nics } of endpoints)
     for (const { segment, addresses: own } of nics)
       for (const address of own)

@@ -1,5 +1,4 @@
 /** Compares the settings that all members of a group must share. Each kind of group has a table of such settings. */
-import { grouped } from "@trunkline/model";
 import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 
@@ -28,7 +27,7 @@ export function unequalSettings<Member extends { readonly name: string }, Settin
   if (group.length < 2) return [];
   return table.flatMap((setting) => {
     const { name, read, effect, isSecret, severity = "warn", certainty = "yes" } = setting;
-    const byValue = grouped(group, read);
+    const byValue = Map.groupBy(group, read);
     byValue.delete(undefined);
     if (byValue.size < 2) return [];
     const values = [...byValue].sort(([, a], [, b]) => a.length - b.length);

@@ -2,7 +2,6 @@
  * Predicts the effects of a failed device or link by comparing the fabric with and without the failed part. Blocked
  * links open and gateways elect a new active router. Only connections that work now can be lost.
  */
-import { grouped } from "@trunkline/model";
 import { isRoutedAcross } from "../across-sites.ts";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -297,7 +296,7 @@ function lostRoutes(
   failed: string | undefined,
   alone: ReadonlySet<string>,
 ): readonly FailureEffect[] {
-  const places = grouped(
+  const places = Map.groupBy(
     ordered(before).endpoints.filter(
       ({ name, device, nics }) => device !== failed && nics.length === 1 && !alone.has(name),
     ),
@@ -314,7 +313,7 @@ function lostRoutes(
   const effects: FailureEffect[] = [];
   const reported = new Set<readonly Endpoint[]>();
   // A segment without a gateway has no route to lose, so the search starts once from each segment.
-  for (const [first] of grouped(all, ([endpoint]) => endpoint?.nics[0]?.segment).values()) {
+  for (const [first] of Map.groupBy(all, ([endpoint]) => endpoint?.nics[0]?.segment).values()) {
     if (first === undefined || reported.has(first)) continue;
     const lost = lostFrom(first).filter((place) => !reported.has(place));
     if (lost.length === 0) continue;

@@ -3,7 +3,7 @@
  * frames. The rule needs neither cables nor endpoints. A VLAN that is only allowed on a trunk, and that
  * nothing at the switch uses, is a note.
  */
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Device } from "../fabric.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
@@ -61,7 +61,7 @@ export function undefinedVlans(
 
 export function undefinedVlanState(index: FabricIndex): readonly Finding[] {
   return ordered(index).devices.flatMap((device) =>
-    [...grouped(undefinedVlans(index, device), ({ user }) => user)].map(([user, missing]): Finding => {
+    [...Map.groupBy(undefinedVlans(index, device), ({ user }) => user)].map(([user, missing]): Finding => {
       const { name } = device;
       const ports = [...new Set(missing.flatMap((each) => each.ports))].sort();
       const interfaces = [...new Set(ports.map((port) => index.port({ device: name, port })?.lag ?? port))];

@@ -4,7 +4,6 @@
  * of a failover or a changed filter. A group of members is certain if unknown ports, cables and filters
  * cannot change it.
  */
-import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Gateway, GatewayMember, Tri } from "../fabric.ts";
@@ -88,7 +87,7 @@ function membersByDomain(
   const sets = disjointSets<string>();
   for (const one of up)
     for (const other of up) if (areTogether(domains, one.device, other.device)) sets.join(one.device, other.device);
-  return [...grouped(up, ({ device }) => sets.find(device)).values()];
+  return [...Map.groupBy(up, ({ device }) => sets.find(device)).values()];
 }
 
 export const isMemberUp = (member: GatewayMember): boolean => member.isUp !== false;

@@ -2,7 +2,7 @@
  * Renames objects of a fabric to match another fabric of the same network: `tor3.rack.example/GigabitEthernet0/1`
  * becomes `tor3/Gi0/1`. Names are compared as in `fabric diff` (names.ts). Endpoints also match by MAC address.
  */
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import type { Device, Endpoint, Fabric } from "../fabric.ts";
 import { deviceKey, deviceNamed, portNamed } from "../names.ts";
 import type { AddNote } from "./merge-fields.ts";
@@ -11,7 +11,7 @@ import { renamed } from "./sound/renamed.ts";
 export function withNamesOf(base: Fabric, overlay: Fabric, add: AddNote): Fabric {
   const known = new Map(base.devices.map((device) => [device.name, device] as const));
   const devices = matched(overlay.devices, base.devices, (candidates) => {
-    const byKey = grouped(candidates, ({ name }) => deviceKey(name));
+    const byKey = Map.groupBy(candidates, ({ name }) => deviceKey(name));
     return (device) => {
       const possible = (byKey.get(deviceKey(device.name)) ?? []).filter((other) => isInOneSite(device, other));
       return deviceNamed(namesOf(possible), [device.name]);
@@ -51,7 +51,7 @@ function matched<Thing extends Named>(
     const name = foreign.has(thing.name) ? undefined : find(thing);
     return name === undefined ? [] : [[thing.name, name] as const];
   });
-  const sharing = grouped(pairs, ([, name]) => name);
+  const sharing = Map.groupBy(pairs, ([, name]) => name);
   return new Map(pairs.filter(([, name]) => sharing.get(name)?.length === 1));
 }
 
@@ -65,7 +65,7 @@ const isInOneSite = (one: Device, other: Device): boolean =>
 function endpointFinder(candidates: readonly Endpoint[]): Finder<Endpoint> {
   const byMac = new Map<string, Endpoint[]>();
   for (const endpoint of candidates) for (const mac of macsOf(endpoint)) append(byMac, mac, endpoint);
-  const byKey = grouped(candidates, ({ name }) => deviceKey(name));
+  const byKey = Map.groupBy(candidates, ({ name }) => deviceKey(name));
   return (endpoint) => {
     const own = macsOf(endpoint);
     const [sharing, ...more] = new Set(own.flatMap((mac) => byMac.get(mac) ?? []));

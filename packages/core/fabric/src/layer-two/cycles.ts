@@ -4,7 +4,7 @@
  * note on finding the bridges of a graph", Information Processing Letters 2, 1974) with its own stack, because chains
  * may be thousands of devices long.
  */
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 
 export interface GraphEdge<Node> {
   readonly a: Node;
@@ -19,7 +19,7 @@ export function cyclicGroups<Node, Edge extends GraphEdge<Node>>(edges: readonly
   const cyclic = edges.filter((edge) => !separating.has(edge));
   const sets = disjointSets<Node>();
   for (const edge of cyclic) sets.join(edge.a, edge.b);
-  return [...grouped(cyclic, ({ a }) => sets.find(a)).values()];
+  return [...Map.groupBy(cyclic, ({ a }) => sets.find(a)).values()];
 }
 
 export interface DisjointSets<Item> {

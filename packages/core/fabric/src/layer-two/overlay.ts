@@ -7,7 +7,7 @@
  * equally at each device (ECMP, RFC 2992). tunnel-links.ts selects the links. Only switches and routers forward. Metrics
  * and filters of routing protocols are not described in a fabric.
  */
-import { append, assert, grouped } from "@trunkline/model";
+import { append, assert } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import { limits } from "../limits.ts";
@@ -104,7 +104,7 @@ interface VtepLayout {
 }
 
 function layoutOf(index: FabricIndex): VtepLayout {
-  const byPart = grouped(vtepsOf(index), ({ devices: [first = ""] }) => underlayPartOf(index, first));
+  const byPart = Map.groupBy(vtepsOf(index), ({ devices: [first = ""] }) => underlayPartOf(index, first));
   const [largestPart = ""] = [...byPart].toSorted(([, a], [, b]) => b.length - a.length).map(([part]) => part);
   return { ambiguous: new Set(sharedTunnelAddresses(index).flatMap(({ devices }) => devices)), byPart, largestPart };
 }
@@ -113,7 +113,7 @@ function vtepsOf(index: FabricIndex): readonly OverlayMember[] {
   return index.remember(allVteps, "", () =>
     bridgeTable(index).bridges.flatMap((bridge) => {
       const vteps = bridge.devices.filter((device) => index.device(device)?.vtep !== undefined);
-      const byAddress = grouped(vteps, (device) => index.device(device)?.vtep?.address ?? "");
+      const byAddress = Map.groupBy(vteps, (device) => index.device(device)?.vtep?.address ?? "");
       const inOrder = [...byAddress].toSorted(([left], [right]) => (left < right ? -1 : 1));
       return inOrder.map(([, devices]) => ({ bridge, devices }));
     }),
@@ -133,7 +133,7 @@ export function sharedTunnelAddresses(index: FabricIndex): readonly SharedAddres
   const addressOf = ({ devices: [first = ""] }: OverlayMember): string => index.device(first)?.vtep?.address ?? "";
   const keyOf = (vtep: OverlayMember): string => `${addressOf(vtep)} ${underlayPartOf(index, vtep.devices[0] ?? "")}`;
   return index.remember(shared, "", () =>
-    [...grouped(vtepsOf(index), keyOf).values()].flatMap(([first, ...others]) =>
+    [...Map.groupBy(vtepsOf(index), keyOf).values()].flatMap(([first, ...others]) =>
       first === undefined || others.length === 0
         ? []
         : [{ address: addressOf(first), devices: [first, ...others].flatMap(({ devices }) => devices).toSorted() }],
@@ -197,7 +197,7 @@ function nearerLinks(index: FabricIndex, left: ReadonlyMap<string, number>, devi
 export function underlayLinks(index: FabricIndex, leaves: readonly string[]): ReadonlyMap<string, LinkView> {
   return index.remember(linksBetween, leaves.join("\n"), () => {
     const found = new Map<string, LinkView>();
-    for (const targets of grouped(leaves, (leaf) => index.device(leaf)?.vtep?.address).values()) {
+    for (const targets of Map.groupBy(leaves, (leaf) => index.device(leaf)?.vtep?.address).values()) {
       const left = distancesTo(index, targets);
       const passed = new Set(leaves);
       // Iterating over a Set includes entries that are added during the loop.

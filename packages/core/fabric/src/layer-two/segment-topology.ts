@@ -2,7 +2,6 @@
  * Complete topology of a segment: active links, blocked links with the reason, loops, and broadcast domains. Path
  * searches use bridged-path.ts instead, which examines only the links on the path.
  */
-import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Tri } from "../fabric.ts";
@@ -210,7 +209,7 @@ export function componentsOf(
     const [first, ...others] = joining;
     if (first !== undefined) for (const device of others) sets.join(first, device);
   }
-  return [...grouped([...members].toSorted(), sets.find).values()].toSorted(
+  return [...Map.groupBy([...members].toSorted(), sets.find).values()].toSorted(
     (left, right) => right.length - left.length || ((left[0] ?? "") < (right[0] ?? "") ? -1 : 1),
   );
 }

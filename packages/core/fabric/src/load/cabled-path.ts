@@ -1,5 +1,5 @@
 /** Estimates the path of a migration whose VLAN is unknown: the fewest cables between the migration cards of two hosts. */
-import { grouped, hostName } from "@trunkline/model";
+import { hostName } from "@trunkline/model";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { cardsOfHost } from "../measured/with-traffic.ts";
@@ -13,7 +13,7 @@ const finders = memoTable<PathFinder>("paths between migration cards");
 export function cabledPath(index: FabricIndex, source: string, target: string): Path | undefined {
   const found = index.remember(finders, "", () => finderOf(index))(source, target);
   if (found.kind === "unknown") return undefined;
-  const hops = grouped(
+  const hops = Map.groupBy(
     found.links.toSorted((one, other) => one.hop - other.hop),
     ({ hop }) => hop,
   );

@@ -1,5 +1,4 @@
 /** Names the one link whose lasting change matters most after a migration. */
-import { grouped } from "@trunkline/model";
 import type { LinkEffect, NetworkReport } from "@trunkline/model";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { trafficIndex } from "../measured/with-traffic.ts";
@@ -46,7 +45,7 @@ function largestOf(index: FabricIndex, change: ReadonlyMap<number, number>): Lin
       bps,
     };
   });
-  const effects = [...grouped(parts, ({ between }) => between.join("\0")).values()]
+  const effects = [...Map.groupBy(parts, ({ between }) => between.join("\0")).values()]
     .map((own): LinkEffect => ({
       links: [...new Set(own.map(({ link }) => link))].toSorted(),
       between: own[0]?.between ?? [],

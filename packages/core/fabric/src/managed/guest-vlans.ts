@@ -1,5 +1,4 @@
 /** Finds the VLANs that a guest may tag itself and would lose. No manager shows which of them the guest uses. */
-import { grouped } from "@trunkline/model";
 import { judgeNic } from "../connection/judge-nic.ts";
 import { networkVlan } from "../fabric.ts";
 import { faultText } from "../findings/nic-texts.ts";
@@ -68,7 +67,7 @@ function alikeVlans({ index, source, target }: Question, vlans: readonly number[
     ...index.fabric.segments.slice(0, limits.nicTrunkVlans).map(({ name }) => index.vlanOf(name, source.name)),
   ]);
   return [
-    ...grouped(vlans, (vlan) =>
+    ...Map.groupBy(vlans, (vlan) =>
       single.has(vlan) ? vlan : lists.map((list) => Number(list.has(vlan))).join(""),
     ).values(),
   ];

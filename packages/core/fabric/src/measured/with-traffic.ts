@@ -2,7 +2,7 @@
  * Turns the measurements of a fabric into flows, gateways and uplinks. Loads, placement and the rules about traffic use
  * the result. The rules about connectivity do not, so a sample can neither cause nor lift a block.
  */
-import { grouped, unreadSwitches } from "@trunkline/model";
+import { unreadSwitches } from "@trunkline/model";
 import type { FoundGateway } from "@trunkline/model";
 import { indexFabric, memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -40,8 +40,9 @@ export function measuredVm({ fabric: { measured } }: FabricIndex, name: string):
 const cardTables = memoTable<ReadonlyMap<string, readonly HostCard[]>>("cards by host");
 
 export const cardsOfHost = (index: FabricIndex, host: string): readonly HostCard[] =>
-  index.remember(cardTables, "", () => grouped(index.fabric.measured?.cards ?? [], ({ device }) => device)).get(host) ??
-  [];
+  index
+    .remember(cardTables, "", () => Map.groupBy(index.fabric.measured?.cards ?? [], ({ device }) => device))
+    .get(host) ?? [];
 
 /** The link of a card whose switch is not read. */
 export const uplinkOf = ({ device, port, capacityBps, load }: HostCard): Link => ({
@@ -84,7 +85,7 @@ function withSamples(fabric: Fabric, described: FabricIndex): Fabric {
     const segment = segmentAt(one.vlan, devices[0]);
     return described.gatewaysIn(segment).length > 0 ? [] : [gatewayOf(one, segment, devices)];
   });
-  const bySegment = grouped(gateways, ({ segment }) => segment);
+  const bySegment = Map.groupBy(gateways, ({ segment }) => segment);
   const { flows, outsiders, toGateway } = measuredFlows(described, vms, segmentAt);
   const endpoints = new Map([...outsiders, ...fabric.endpoints].map((endpoint) => [endpoint.name, endpoint]));
   for (const { name, host, nics = [], peers } of vms) {

@@ -4,7 +4,6 @@
  * hellos of the other within the hold time. The split is possible if the routers are heard at different places at about
  * the same time.
  */
-import { grouped } from "@trunkline/model";
 import { endText } from "./lookup.ts";
 import type { GatewayHello } from "./observation.ts";
 
@@ -18,7 +17,7 @@ export function activeRouters(hellos: readonly GatewayHello[]): ActiveRouters | 
   const active = hellos.filter(({ state }) => state === "active").toSorted(byTime);
   const last = active.at(-1);
   if (last === undefined) return undefined;
-  const bySource = [...grouped(active, ({ source }) => source).entries()].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const bySource = [...Map.groupBy(active, ({ source }) => source).entries()].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const certain = new Set<string>();
   const possible = new Set<string>();
   const steppedDown = lastSteps(hellos);

@@ -3,7 +3,6 @@
  * mappings. A MAC address at a host port without a described link is attached to that host. At other ports it is
  * somewhere behind the link.
  */
-import { grouped } from "@trunkline/model";
 import type { Endpoint, Nic } from "../fabric.ts";
 import { isSameAddress } from "../imports/addresses.ts";
 import type { Difference } from "./difference.ts";
@@ -28,7 +27,7 @@ export function endpointDifferences(
     const owner = owners.get(one.mac.toLowerCase());
     return owner === undefined ? [] : [{ one, owner }];
   });
-  const groups = [...grouped(entries, ({ one }) => one.mac.toLowerCase()).values()];
+  const groups = [...Map.groupBy(entries, ({ one }) => one.mac.toLowerCase()).values()];
   return [
     ...groups.flatMap((group) => {
       const owner = group[0]?.owner;

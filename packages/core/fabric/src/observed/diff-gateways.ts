@@ -1,4 +1,3 @@
-import { grouped } from "@trunkline/model";
 import type { Gateway, GatewayMember } from "../fabric.ts";
 import { electGateway } from "../gateway/election.ts";
 import type { ElectionComponent } from "../gateway/election.ts";
@@ -13,11 +12,11 @@ import type { GatewayHello } from "./observation.ts";
 
 export function gatewayDifferences(lookup: Lookup, hellos: readonly GatewayHello[]): readonly Difference[] {
   const known = hellos.map((hello) => ({ hello, gateway: gatewayOf(lookup, hello) }));
-  const documented = grouped(
+  const documented = Map.groupBy(
     known.filter(({ gateway }) => gateway !== undefined),
     ({ gateway }) => gateway?.name ?? "",
   );
-  const undocumented = grouped(
+  const undocumented = Map.groupBy(
     known.filter(({ gateway }) => gateway === undefined).map(({ hello }) => hello),
     (hello) => [hello.protocol, hello.group, hello.vlan ?? "untagged", hello.addresses.toSorted().join()].join(" "),
   );

@@ -5,7 +5,6 @@
  * has both the device and the port. Reported VLAN names prove membership, but missing names prove nothing. CDP reports
  * only the native VLAN.
  */
-import { grouped } from "@trunkline/model";
 import { linkId } from "../migration-path.ts";
 import { carries, pvidOf } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
@@ -35,7 +34,7 @@ export function linkDifferences(
     [endText(where), protocol, names[0] ?? "", ports[0] ?? ""].join("\u0000"),
   );
   const identified = latest.map((neighbor) => identify(lookup, neighbor));
-  const spots = grouped(identified, ({ neighbor }) => endText(neighbor.where));
+  const spots = Map.groupBy(identified, ({ neighbor }) => endText(neighbor.where));
   return [
     ...[...spots.values()].flatMap((group) => cableDifferences(lookup, group)),
     ...identified.flatMap((one) => farPortDifferences(lookup, one)),

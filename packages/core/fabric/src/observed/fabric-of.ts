@@ -2,7 +2,7 @@
  * Creates a fabric from observations. Devices that sent nothing are missing. Neighbours report only some of their
  * VLANs, so the VLANs of their ports stay unknown, with the reported VLANs in the reason.
  */
-import { remembered, grouped } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { emptyFabric } from "../fabric.ts";
 import type { Device, DeviceKind, Fabric, Link, Port, Segment, Gateway, GatewayMember } from "../fabric.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
@@ -285,7 +285,9 @@ function observedGateways(
     );
     return [];
   });
-  const groups = grouped(placed, ({ hello, segment }) => [segment.name, hello.protocol, hello.group].join("\u0000"));
+  const groups = Map.groupBy(placed, ({ hello, segment }) =>
+    [segment.name, hello.protocol, hello.group].join("\u0000"),
+  );
   const names = new Set<string>();
   const gateways = sortedBy([...groups], ([key]) => key).flatMap(([, group]) => {
     const hellos = group.map(({ hello }) => hello);

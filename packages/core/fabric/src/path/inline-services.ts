@@ -4,7 +4,6 @@
  *
  * A service on a switch or router only affects flows that name it.
  */
-import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Service } from "../fabric.ts";
@@ -75,6 +74,6 @@ function inlineServices(index: FabricIndex): ReadonlyMap<string, readonly Servic
     const routing = index.fabric.services
       .filter(({ device }) => ["firewall", "load-balancer"].includes(index.device(device)?.kind ?? ""))
       .toSorted((left, right) => (left.name < right.name ? -1 : 1));
-    return grouped(routing, ({ device }) => device);
+    return Map.groupBy(routing, ({ device }) => device);
   });
 }

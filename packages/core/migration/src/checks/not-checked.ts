@@ -1,5 +1,4 @@
 /** Reports the references of the VM's definition that no check has covered. */
-import { grouped } from "@trunkline/model";
 import type { CheckResult, CheckRule, VmReferenceKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -33,7 +32,7 @@ const coveredBy: Readonly<Record<VmReferenceKind, readonly CheckRule[]>> = {
 export function notChecked({ vm, target }: MoveFacts, results: readonly CheckResult[]): readonly CheckResult[] {
   const reported = new Set(results.map(({ rule }) => rule));
   const left = (vm.needs?.references ?? []).filter(({ kind }) => !coveredBy[kind].some((rule) => reported.has(rule)));
-  return [...grouped(left, ({ owner }) => owner)].map(([owner, references]) => ({
+  return [...Map.groupBy(left, ({ owner }) => owner)].map(([owner, references]) => ({
     rule: "not-checked",
     severity: "unknown",
     subject: `${vm.name}/${owner}`,

@@ -1,5 +1,5 @@
 /** Decides whether a running guest keeps its CPU on another host. */
-import { commandLine, grouped } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CpuDefinition, HostName, ProcessorGroup, VmDescription } from "@trunkline/model";
 import type { CpuComparison } from "./facts.ts";
 
@@ -43,7 +43,9 @@ export function beyondSource(onTarget: CpuComparison, onSource: CpuComparison): 
 }
 
 export function processorGroups(hosts: ReadonlyMap<HostName, HostProcessor>): readonly ProcessorGroup[] {
-  const groups = [...grouped([...hosts], ([, { vendor, features }]) => JSON.stringify([vendor, features])).values()];
+  const groups = [
+    ...Map.groupBy([...hosts], ([, { vendor, features }]) => JSON.stringify([vendor, features])).values(),
+  ];
   const isShared = (name: string): boolean => groups.every(([first]) => first?.[1].features.includes(name) === true);
   return groups.flatMap((members) =>
     members.slice(0, 1).map(([, processor]) => ({

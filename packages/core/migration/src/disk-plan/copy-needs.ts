@@ -1,5 +1,4 @@
 /** Sums up what the copies of one VM take on the target, for plans of several VMs. */
-import { grouped } from "@trunkline/model";
 import type { DiskPlace } from "@trunkline/model";
 import type { MoveFacts } from "../checks/facts.ts";
 import { copiedDisks, neededBytesOf } from "../checks/storage/disk-copy.ts";
@@ -18,7 +17,7 @@ export function copyNeedsOf(facts: MoveFacts): readonly CopyNeeds[] {
       ? [{ ...room.value, to, bytes: neededBytesOf({ to }, size.value) - (leftover?.bytes ?? 0) }]
       : [],
   );
-  return [...grouped(copies, ({ fileSystem }) => fileSystem)].flatMap(([fileSystem, all]) => {
+  return [...Map.groupBy(copies, ({ fileSystem }) => fileSystem)].flatMap(([fileSystem, all]) => {
     const arriving = (facts.storage?.arriving ?? []).filter((disk) => disk.fileSystem === fileSystem);
     return all.slice(0, 1).map(({ pool, availableBytes }) => ({
       pool,

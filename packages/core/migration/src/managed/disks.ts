@@ -1,5 +1,5 @@
 /** Decides which disks Proxmox VE copies with a VM, and whether the target can take them. */
-import { grouped, listText, sizeText } from "@trunkline/model";
+import { listText, sizeText } from "@trunkline/model";
 import type { CheckResult, ManagedDisk, ManagedHost, ManagedVm } from "@trunkline/model";
 
 export interface ManagedCopy {
@@ -37,7 +37,9 @@ export function checkManagedDisks(facts: ManagedDiskFacts): {
     return { checks: [{ rule: "disk-reachable", severity: "block", subject: name, message, fix }, ...storages] };
   }
   const whole = local.filter(({ isReplicable }) => !isReplicable || replica?.isCurrent !== true);
-  const rooms = [...grouped(whole, ({ storage }) => storage)].map(([storage, own]) => roomCheck(facts, storage, own));
+  const rooms = [...Map.groupBy(whole, ({ storage }) => storage)].map(([storage, own]) =>
+    roomCheck(facts, storage, own),
+  );
   return {
     checks: [...storages, ...rooms, ...refusals(vm, local, replica !== undefined)],
     copies: local.map((disk) => ({ storage: disk.storage, bytes: whole.includes(disk) ? (disk.bytes ?? 0) : 0 })),

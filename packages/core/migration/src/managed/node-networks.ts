@@ -1,7 +1,7 @@
 /** Finds the networks of the guests of Proxmox VE, and adds their packet tests to the checks of a NIC. Pure. */
 import { isInternal, managedNicChecks, tagsOfNic } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
-import { defined, grouped, holdsMemory } from "@trunkline/model";
+import { defined, holdsMemory } from "@trunkline/model";
 import type { CheckResult, HostName, ManagedNic, ManagedVm, ManagerReading } from "@trunkline/model";
 import type { NetworkTest } from "../matrix/observations.ts";
 import type { TestedNetwork } from "../matrix/used-networks.ts";
@@ -42,7 +42,7 @@ export function nodeNetworks(reading: ManagerReading): readonly NodeNetwork[] {
   const uses = reading.vms
     .filter((vm) => holdsMemory(vm) || vm.wasRunning === true)
     .flatMap((vm) => vm.nics.flatMap((nic) => networksOfNodeNic(reading, nic).map((network) => ({ network, vm }))));
-  return [...grouped(uses, ({ network }) => network.id).values()]
+  return [...Map.groupBy(uses, ({ network }) => network.id).values()]
     .flatMap((alike) => {
       const users = [...new Set(alike.map(({ vm }) => vm))].map((vm) => ({ vm, host: vm.host }));
       return alike.slice(0, 1).map(({ network }) => ({ ...network, users }));

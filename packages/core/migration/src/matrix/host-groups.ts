@@ -2,7 +2,6 @@
  * Finds out which hosts share a network, from test frames that a few of them broadcast while all listen. Two senders
  * are enough for a healthy VLAN, because a switch port that sends a VLAN with its tag also accepts this tag.
  */
-import { grouped } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 
 const limits = {
@@ -77,7 +76,7 @@ function groupsOf(members: readonly NetworkMember[], passes: readonly TestPass[]
   }
   const weightOf = (group: readonly NetworkMember[]): number =>
     group.length === 1 ? -1 : group.reduce((sum, { vms }) => sum + vms, 0);
-  return [...grouped(members, ({ host }) => leaders.get(host) ?? host).values()]
+  return [...Map.groupBy(members, ({ host }) => leaders.get(host) ?? host).values()]
     .toSorted((one, other) => weightOf(other) - weightOf(one) || other.length - one.length)
     .map((group) => group.map(({ host }) => host));
 }

@@ -1,13 +1,5 @@
 /** Finds the networks that VMs use. A network is a bridge, a libvirt network or a card, with at most one VLAN. */
-import {
-  commonNetworkName,
-  grouped,
-  namesOfHost,
-  networkNameOf,
-  noHosts,
-  ownNetworkName,
-  renamedNic,
-} from "@trunkline/model";
+import { commonNetworkName, namesOfHost, networkNameOf, noHosts, ownNetworkName, renamedNic } from "@trunkline/model";
 import type { HostName, Inventory, VmDescription, VmNic } from "@trunkline/model";
 import {
   bridgeOfNic,
@@ -76,7 +68,7 @@ export function usedNetworks(
       const own = hosts.get(host);
       return own === undefined || (endsAtHost(nic, on(host, own)) === undefined && Object.keys(own.unread).length > 0);
     }) || [...hosts].some(([host, one]) => endsAtHost(nic, on(host, one)) === false);
-  return [...grouped(uses, ({ network }) => network.id).values()]
+  return [...Map.groupBy(uses, ({ network }) => network.id).values()]
     .flatMap((alike) =>
       alike.slice(0, 1).map(({ network, user: first }): UsedNetwork => ({
         ...network,

@@ -1,5 +1,5 @@
 /** Decides where the images of a VM are on a target, from the request and from the folders that both hosts remember. */
-import { commandLine, grouped, isSameImageName, listText, translatedPath } from "@trunkline/model";
+import { commandLine, isSameImageName, listText, translatedPath } from "@trunkline/model";
 import type {
   CheckResult,
   DiskBacking,
@@ -63,7 +63,7 @@ export function planImages(facts: ImageFacts): PlannedImages {
     const place = choices.find(({ from }) => from === path)?.to;
     return { image, path, place, to: place?.path ?? translatedPath(path, sourceNames, targetNames) };
   });
-  const collisions = [...grouped(placed, ({ path, to }) => to ?? path)].flatMap(([to, sharing]) => {
+  const collisions = [...Map.groupBy(placed, ({ path, to }) => to ?? path)].flatMap(([to, sharing]) => {
     const paths = [...new Set(sharing.map(({ path }) => path))];
     if (paths.length === 1) return [];
     return placeBlock(

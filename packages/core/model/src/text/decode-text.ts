@@ -98,14 +98,10 @@ function declaredEncoding(head: string): string | undefined {
   return label?.replace(/-(?:unix|dos|mac)$/i, "").replace(/^latin-/i, "latin");
 }
 
-/**
- * Decodes in two steps, because Node 20.18.3 and later reads windows-1252 as ISO 8859-1 if it gets all bytes at once
- * (nodejs/node issue 56542). @returns undefined if the encoding is unknown or does not fit the bytes.
- */
+/** Returns undefined if the encoding is unknown or does not fit the bytes. */
 function decoded(encoding: string, bytes: Uint8Array): string | undefined {
   try {
-    const decoder = new TextDecoder(encoding, { fatal: true });
-    return decoder.decode(bytes, { stream: true }) + decoder.decode();
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@
  * that cannot move counts as fixed load of its host. Pure.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { grouped, holdsMemory, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
+import { holdsMemory, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type {
   BalanceAutomation,
   HostName,
@@ -150,8 +150,8 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const context = { known, hostIndexes, ruleIndex, demand, weightOf, reservations };
   const { vms, left } = vmsOf(running, input, context);
   const linksOn = linksByHost(snapshot.links ?? snapshot.inventory.links);
-  const movedFrom = grouped(vms, ({ host }) => host);
-  const stayingOn = grouped(left, ({ vm }) => vm.host);
+  const movedFrom = Map.groupBy(vms, ({ host }) => host);
+  const stayingOn = Map.groupBy(left, ({ vm }) => vm.host);
   const arrivingOn = arrivingByHost(arrivals, running, demand);
   const memory = rooms.memory();
   const hosts = known.map((host, index) =>
@@ -262,7 +262,7 @@ function arrivingByHost(
   demand: Demand,
 ): ReadonlyMap<HostName, readonly ArrivingVm[]> {
   if (arrivals.length === 0) return new Map();
-  const copies = grouped(running, ({ id }) => id);
+  const copies = Map.groupBy(running, ({ id }) => id);
   const arriving = arrivals.flatMap((arrival): readonly ArrivingVm[] => {
     const found = copies.get(arrival.vm) ?? [];
     if (found.some(({ host }) => host === arrival.target)) return [];
@@ -270,7 +270,7 @@ function arrivingByHost(
     const memoryMiB = ordinaryMemoryMiB({ ...arrival, hasHugePages: (copy ?? arrival).hasHugePages });
     return [{ ...arrival, memoryMiB, threads: copy === undefined ? 0 : demand.threadsOf(copy) }];
   });
-  return grouped(arriving, ({ target }) => target);
+  return Map.groupBy(arriving, ({ target }) => target);
 }
 
 interface HostParts extends Pick<BalanceHost, "closed" | "node" | "slowDisks"> {

@@ -2,7 +2,7 @@
  * Explains a balance plan: the score and its parts, the load of each host, the reason for each move, and why there are
  * no more. Pure.
  */
-import { countText, grouped } from "@trunkline/model";
+import { countText } from "@trunkline/model";
 import type {
   BalancePlan,
   BalanceTerm,
@@ -161,7 +161,7 @@ function unevenHost({ hosts, spreadMemory }: BalanceCluster, table: PressureTabl
 function obstaclesText({ vms, hosts }: BalanceCluster, table: PressureTable, movable: readonly number[]): string {
   const [vm = 0] = movable.toSorted((one, other) => (vms[one]?.memoryMiB ?? 0) - (vms[other]?.memoryMiB ?? 0));
   const others = [...hosts.keys()].filter((host) => host !== table.hostOf(vm));
-  const byObstacle = grouped(others, (host) => table.obstacle(vm, host) ?? "too busy");
+  const byObstacle = Map.groupBy(others, (host) => table.obstacle(vm, host) ?? "too busy");
   const counts = [...byObstacle].map(
     ([obstacle, { length }]) => `${countText(length, "host is", "hosts are")} ${obstacle}`,
   );

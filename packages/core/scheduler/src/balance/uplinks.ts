@@ -1,5 +1,4 @@
 /** Capacity and traffic of the uplinks of hosts. Pure. */
-import { grouped } from "@trunkline/model";
 import type { HostName, NetworkLink, VmObservation } from "@trunkline/model";
 import { sumOf } from "../sum-of.ts";
 
@@ -22,7 +21,7 @@ export function linksByHost(links: readonly NetworkLink[]): ReadonlyMap<string, 
     [...new Set([link.a.device, link.b.device])].map((device) => ({ device, link })),
   );
   return new Map(
-    [...grouped(ends, ({ device }) => device)].map(([device, own]) => [device, own.map(({ link }) => link)]),
+    [...Map.groupBy(ends, ({ device }) => device)].map(([device, own]) => [device, own.map(({ link }) => link)]),
   );
 }
 

@@ -3,7 +3,7 @@
  * the VMs spread over the hosts, from memory, CPU and rules. Pure: asks no host, so that a plan for 20,000 VMs takes
  * less than a second. The checks of a migration run right before each VM migrates.
  */
-import { grouped, holdsMemory } from "@trunkline/model";
+import { holdsMemory } from "@trunkline/model";
 import type { BulkAction, BulkPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
@@ -48,7 +48,7 @@ export function planBulk(input: BulkInput): BulkChoice {
   const hosts = isMigration ? spread(input, ready, reasons, duration) : ownHosts(ready);
   const vms = ready.filter(({ id }) => !reasons.has(id));
   const left = [...reasons].map(([id, why]) => ({ why, name: copies.get(id)?.name ?? id }));
-  const skipped = [...grouped(left, ({ why }) => why)].map(([why, some]) => ({
+  const skipped = [...Map.groupBy(left, ({ why }) => why)].map(([why, some]) => ({
     why,
     vms: some.length,
     names: some.slice(0, limits.namedVms).map(({ name }) => name),
@@ -93,7 +93,7 @@ function whyNot(
 type HostRow = BulkPlan["hosts"][number];
 
 function ownHosts(vms: readonly VmObservation[]): readonly HostRow[] {
-  return [...grouped(vms, ({ host }) => host)]
+  return [...Map.groupBy(vms, ({ host }) => host)]
     .map(([host, some]) => ({ host, leaving: some.length, arriving: 0, memoryRatio: null }))
     .toSorted(busiestFirst);
 }

@@ -10,7 +10,7 @@ import { admit } from "../admission/admit.ts";
 import type { MoveInFlight } from "../admission/admit.ts";
 import { queued } from "./queued-step.ts";
 import type { QueuedStep } from "./queued-step.ts";
-import { grouped, otherTrafficBps } from "@trunkline/model";
+import { otherTrafficBps } from "@trunkline/model";
 import { rateBeside } from "../rates/link-yield.ts";
 import { sumOf } from "../sum-of.ts";
 
@@ -117,8 +117,9 @@ function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinde
       ...(flowPath?.kind === "known" ? flowPath.links : []).flatMap(({ id, from, link }) =>
         numbersOf(`${id} from ${from}`, link.moveBudget?.rateBps),
       ),
-      ...[...grouped(flowPath?.kind === "known" ? flowPath.links : [], ({ hop }) => hop).values()].flatMap((parallel) =>
-        numbersOf(parallel.map(({ id, from }) => `room of ${id} from ${from}`).join(), sumOf(parallel, roomBps)),
+      ...[...Map.groupBy(flowPath?.kind === "known" ? flowPath.links : [], ({ hop }) => hop).values()].flatMap(
+        (parallel) =>
+          numbersOf(parallel.map(({ id, from }) => `room of ${id} from ${from}`).join(), sumOf(parallel, roomBps)),
       ),
       ...numbersOf(`sent by ${source}`, interfaceBps.get(source)),
       ...numbersOf(`received by ${target}`, interfaceBps.get(target)),

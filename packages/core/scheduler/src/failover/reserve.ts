@@ -7,7 +7,6 @@ import {
   badVerdict,
   countText,
   goodVerdict,
-  grouped,
   holdsMemory,
   listText,
   memoryText,
@@ -89,7 +88,7 @@ function reserveOf(
   const open = snapshot.hosts.filter((host) => whyUnavailable(host) === undefined);
   const left = new Map(open.map(({ name }) => [name, Math.max(0, memory.leftMiBOf(name))]));
   const restartable = snapshot.vms.filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
-  const vmsByHost = grouped(restartable, ({ host }) => host);
+  const vmsByHost = Map.groupBy(restartable, ({ host }) => host);
   const allLeftMiB = sum([...left.values()]);
   const failureOf = (hosts: Failure["hosts"]): Failure => {
     const vms = hosts.flatMap((host) => vmsByHost.get(host) ?? []);

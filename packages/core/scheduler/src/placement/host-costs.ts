@@ -2,7 +2,7 @@
  * Calculates the cost of placing VMs on a host, in the points of load balancing: the loss of all VMs there by load, avoidable
  * traffic, and full uplinks. Pure.
  */
-import { grouped, holdsMemory } from "@trunkline/model";
+import { holdsMemory } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { Demand } from "../balance/demand.ts";
 import { fullnessPoints, pointsLost } from "../balance/points-lost.ts";
@@ -56,7 +56,7 @@ export class HostCosts {
     const demand = new Demand(hosts, running);
     this.#demand = demand;
     this.#weightOf = demand.weights(all).weightOf;
-    const vmsOn = grouped(running, ({ host }) => host);
+    const vmsOn = Map.groupBy(running, ({ host }) => host);
     const linksOn = linksByHost(snapshot.links ?? snapshot.inventory.links);
     for (const [index, host] of hosts.entries()) {
       const { name, figures } = host;

@@ -6,7 +6,7 @@
  * VMs with the fewest possible hosts are placed first, then the largest, each on its cheapest host. If that
  * leaves VMs without a host, they are packed instead, if this places more VMs.
  */
-import { doubtsOf, grouped, isBlocked } from "@trunkline/model";
+import { doubtsOf, isBlocked } from "@trunkline/model";
 import type {
   NetworkReport,
   BlockedVm,
@@ -180,7 +180,7 @@ function doubtsOn(group: Group, host: HostName, verdictOf: VerdictOf): number | 
 
 function groupsOf(vms: readonly VmObservation[], rules: readonly Rule[]): readonly Group[] {
   const leaders = groupLeaders(rules);
-  const groups = grouped(vms.toSorted(byName), ({ id, host }) => `${leaders.get(id) ?? id} ${host}`);
+  const groups = Map.groupBy(vms.toSorted(byName), ({ id, host }) => `${leaders.get(id) ?? id} ${host}`);
   return [...groups.values()].flatMap(([first, ...others]): readonly Group[] =>
     first === undefined ? [] : [[first, ...others]],
   );

@@ -4,7 +4,7 @@
  * INVARIANT: the memory of each VM that runs on a host, is on its way there or is planned to go there counts once, in
  * the size of its pages.
  */
-import { grouped, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
+import { holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult, HostName, HostObservation, Snapshot, VmObservation } from "@trunkline/model";
 import { comfortMemoryRatio } from "../balance/points-lost.ts";
 import { HostMemory } from "../batch/host-memory.ts";
@@ -76,18 +76,18 @@ export class Rooms {
   /** @param placed the VMs for which the caller will ask for candidates. */
   constructor(snapshot: Snapshot, arrivals: readonly Arrival[], placed: readonly VmObservation[] = []) {
     const running = snapshot.vms.filter(holdsMemory);
-    const vmsOn = grouped(running, ({ host }) => host);
+    const vmsOn = Map.groupBy(running, ({ host }) => host);
     for (const host of snapshot.hosts.toSorted((left, right) => (left.name < right.name ? -1 : 1)))
       this.#rooms.set(host.name, roomOf(host, vmsOn.get(host.name) ?? []));
     for (const vm of running) this.claims.take(this.pageClaimsOn(vm, vm.host));
     const hosts = [...this.#rooms.values()].map(({ host }) => host);
     this.ruleIndex = new RuleIndex(snapshot, arrivals);
     this.#reservations = new HostReservations({ ...snapshot, hosts }, arrivals);
-    const copies = grouped(arrivals.length === 0 ? [] : running, ({ id }) => id);
+    const copies = Map.groupBy(arrivals.length === 0 ? [] : running, ({ id }) => id);
     const coming = [...new Map(arrivals.map((one) => [`${one.vm} ${one.target}`, one])).values()]
       .filter(({ vm, target }) => copies.get(vm)?.some(({ host }) => host === target) !== true)
       .map((arrival) => ({ ...arrival, copy: copies.get(arrival.vm)?.[0] }));
-    const paged = grouped(
+    const paged = Map.groupBy(
       arrivals.length === 0 ? [] : snapshot.vms.filter(({ hasHugePages }) => hasHugePages === true),
       ({ id }) => id,
     );

@@ -2,7 +2,7 @@
 import { testHostsOnce } from "@trunkline/controller";
 import type { LabelledReadiness } from "@trunkline/controller";
 import { migrationNetworkId } from "@trunkline/migration";
-import { grouped, listText } from "@trunkline/model";
+import { listText } from "@trunkline/model";
 import type { HostFacts } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { Finding, Question } from "./finding.ts";
@@ -21,7 +21,7 @@ export function readinessQuestions(world: World, observed: readonly HostFacts[])
 function findingsOf(host: string, { networks, checks, labels }: LabelledReadiness): readonly Finding[] {
   const about = (name: string) => ({ area: "hosts", name: `${host} ${name}`, isNeeded: name === "ports" }) as const;
   const tests = Object.entries(networks).map(([id, test]) => ({ ...test, label: labels.get(id), id }));
-  const alike = grouped(tests, ({ id, state, message, fix }) =>
+  const alike = Map.groupBy(tests, ({ id, state, message, fix }) =>
     JSON.stringify([id === migrationNetworkId, state, message, fix]),
   );
   const ofNetworks = [...alike.values()].flatMap((some) =>

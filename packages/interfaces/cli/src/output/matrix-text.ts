@@ -1,4 +1,4 @@
-import { countText, grouped, listText, tableLines } from "@trunkline/model";
+import { countText, listText, tableLines } from "@trunkline/model";
 import type { MatrixCell, MatrixRow, NetworkMatrix } from "@trunkline/model";
 import type { Lines } from "./lines.ts";
 
@@ -22,7 +22,7 @@ export function matrixLines({ hosts, networks, readiness }: NetworkMatrix): Line
   const open = networks.flatMap(({ label, cells }) =>
     cells.flatMap((cell) => (cell.state === "ok" || cell.isOtherCluster === true ? [] : [{ ...cell, label }])),
   );
-  const reasons = [...grouped(open, ({ host, message, fix }) => `${host} ${message} ${fix}`).values()].flatMap(
+  const reasons = [...Map.groupBy(open, ({ host, message, fix }) => `${host} ${message} ${fix}`).values()].flatMap(
     (alike) =>
       alike.slice(0, 1).map(({ host, message, fix }) => ({
         message: `${listText(alike.map(({ label }) => label))} on ${host}: ${message}`,

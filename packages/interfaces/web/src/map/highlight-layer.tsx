@@ -2,7 +2,6 @@
 import { ViewportPortal, useViewportStore } from "@xyflow/react";
 import { createContext, useContext } from "react";
 import type { CSSProperties } from "react";
-import { grouped } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { pointOn } from "./geometry.ts";
 import type { Line, Point } from "./geometry.ts";
@@ -156,7 +155,7 @@ export function HighlightLayer({ lines, places }: LayerProps) {
           <polygon key={transform} data-kind={kind} points="-13,-13 18,0 -13,13 -5,0" transform={transform} />
         ))}
       </svg>
-      {[...grouped(labels, ({ at }) => `translate(${at.x}px, ${at.y}px)`)].map(([place, own]) => (
+      {[...Map.groupBy(labels, ({ at }) => `translate(${at.x}px, ${at.y}px)`)].map(([place, own]) => (
         <div key={place} className="tl-labels" style={{ transform: `${place} scale(${scale})` }}>
           <div data-side={own[0]?.side} style={roomAt(own[0]?.at.x)}>
             {own.slice(0, most).map(({ kind, isWarning, text }, at) => (

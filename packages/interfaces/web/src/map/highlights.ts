@@ -2,7 +2,7 @@
 import { busyLinks, flowPath, linkId, memoryPath, possibleCrossings } from "@trunkline/fabric";
 import type { FabricIndex, Flow, Placement, TrombonePath, LinkOnMap } from "@trunkline/fabric";
 import { migrationNetworkId } from "@trunkline/migration";
-import { grouped, listText, rateText } from "@trunkline/model";
+import { listText, rateText } from "@trunkline/model";
 import type { NetworkMatrix } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { lackingPorts } from "../network/vlan-carriage.ts";
@@ -92,7 +92,7 @@ export function trafficOf(index: FabricIndex, flows: readonly Flow[], placement:
         ? { kind: "trombone", links, vms: [flow.from, flow.to], devices: gateways.map(({ device }) => device) }
         : { kind: "flow", links };
     }),
-    ...[...grouped(far, ({ link }) => link)].map(([link, own]): Highlight => {
+    ...[...Map.groupBy(far, ({ link }) => link)].map(([link, own]): Highlight => {
       const lines = [`${rateText(own.reduce((sum, { bps }) => sum + bps, 0))} between the sites`, "in total"];
       return { kind: "trombone", links: [], label: { lines, link, device: own[0]?.from ?? "" } };
     }),
@@ -147,7 +147,7 @@ export interface Copy {
 
 /** A band on the links of each migration. The migrations from one host share a label. */
 export function copiesOf(index: FabricIndex, copies: readonly Copy[]): readonly Highlight[] {
-  return [...grouped(copies, ({ source }) => source).values()].flatMap((own) =>
+  return [...Map.groupBy(copies, ({ source }) => source).values()].flatMap((own) =>
     own.map(({ name, source, target, note = "" }, at): Highlight => {
       const targets = at === 0 ? [...new Set(own.map((copy) => copy.target))] : [];
       const to = targets.length > 2 ? plural(targets.length, "host") : listText(targets);

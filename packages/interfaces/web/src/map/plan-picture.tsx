@@ -1,7 +1,6 @@
 /** Shows planned migrations on the map: the links that carry the memory, and the VMs' traffic before and after. */
 import { ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { useMemo, useState } from "react";
-import { grouped } from "@trunkline/model";
 import { EmphasisContext } from "./highlight-layer.tsx";
 import { copiesOf, linksOfHost, missingNetworks, trafficOf } from "./highlights.ts";
 import type { Copy, Highlight } from "./highlights.ts";
@@ -39,7 +38,7 @@ export function PlanPicture({ moves, fault }: PlanPictureProps) {
     }));
   }, [data?.index, data?.placement, data?.matrix, key, isAfter, fault]);
   if (data === undefined || data.layout.devices.length === 0) return null;
-  const vmsOf = grouped([...data.vmsOf.values()].flat(), ({ name, host }): string => targets.get(name) ?? host);
+  const vmsOf = Map.groupBy([...data.vmsOf.values()].flat(), ({ name, host }): string => targets.get(name) ?? host);
   const texts = highlights.flatMap(({ label }) => label?.lines ?? []);
   return (
     <div className="tl-picture">

@@ -1,5 +1,4 @@
 import { useQueryClient } from "@tanstack/react-query";
-import { grouped } from "@trunkline/model";
 import type { MatrixCell, MatrixRow, NetworkMatrix } from "@trunkline/model";
 import { ActButton } from "../controls/act-button.tsx";
 import { ErrorAlert } from "../controls/error-alert.tsx";
@@ -37,7 +36,7 @@ export function MatrixPanel({
     hosts.length <= limits.hostsWithVms ? String(at) : networks.map(({ cells }) => stateOf(cells[at])).join();
   const places = new Map<string, number>(hosts.map((host, at) => [host, at]));
   const sorted = [...new Set([...order, ...hosts])].flatMap((host) => places.get(host) ?? []);
-  const columns = [...grouped(sorted, keyOf).values()].map(([at = 0, ...others]) => ({
+  const columns = [...Map.groupBy(sorted, keyOf).values()].map(([at = 0, ...others]) => ({
     title: `${hosts[at]}${others.length === 0 ? "" : ` and ${plural(others.length, "other")}`}`,
     cell: ({ cells }: MatrixRow) => <Cell cell={cells[at]} isOpen={showsFixes} />,
   }));

@@ -1,5 +1,4 @@
 /** Finds out from the paths of files which switch they belong to, and whether two of them are versions of one switch. */
-import { grouped } from "@trunkline/model";
 import type { SavedFile } from "./config-import.ts";
 import type { SwitchConfig } from "./switch-config.ts";
 
@@ -38,7 +37,7 @@ export function nameByFolders(configs: readonly SwitchConfig[]): void {
   const unnamed = configs
     .filter(({ isNamedByFile }) => isNamedByFile)
     .map((config) => ({ config, parts: withoutVersion(config.file) }));
-  const renamed = [...grouped(unnamed, ({ config }) => nameOfFile(config.file).toLowerCase()).values()].flatMap(
+  const renamed = [...Map.groupBy(unnamed, ({ config }) => nameOfFile(config.file).toLowerCase()).values()].flatMap(
     (same) =>
       same.flatMap(({ config, parts }) => {
         const name = parts.filter((part) => same.some((other) => !other.parts.includes(part))).join("-");
@@ -46,7 +45,7 @@ export function nameByFolders(configs: readonly SwitchConfig[]): void {
       }),
   );
   // A folder with several switches is a site or a rack.
-  for (const [name, same] of grouped(renamed, (one) => one.name))
+  for (const [name, same] of Map.groupBy(renamed, (one) => one.name))
     for (const { config, path } of same)
       config.name = same.every((other) => other.path === path) ? name : `${name}-${nameOfFile(config.file)}`;
   const folders = new Set(renamed.map(({ config }) => config.name));

@@ -14,7 +14,7 @@ import {
   withKnownCables,
 } from "@trunkline/fabric";
 import type { Device, NoteList, PortHint } from "@trunkline/fabric";
-import { TrunklineError, defined, grouped } from "@trunkline/model";
+import { TrunklineError, defined } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { ConfigImport, DevicePlaces, FileUse, SavedFile } from "./config-import.ts";
 import { Cabling } from "./network/cabling.ts";
@@ -131,7 +131,10 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
     notes,
     overlay: overlayOf(switches, segments, cabling, sites, peers),
   };
-  const [attached, loose] = [grouped(attachments, ({ owner }) => owner), grouped(unplaced, ({ owner }) => owner)];
+  const [attached, loose] = [
+    Map.groupBy(attachments, ({ owner }) => owner),
+    Map.groupBy(unplaced, ({ owner }) => owner),
+  ];
   const built = switches.map((owner) => ({
     owner,
     ...deviceOf(
@@ -154,7 +157,7 @@ function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "r
     gateways: gateways.map(({ gateway }) => gateway),
   });
 
-  const gatewayLines = grouped(
+  const gatewayLines = Map.groupBy(
     gateways.flatMap(({ gateway, lines }) => lines.map((one) => ({ ...one, gateway }))),
     ({ owner }) => owner,
   );
@@ -224,7 +227,7 @@ function readFiles(files: readonly SavedFile[], routing: ReadonlyMap<string, Sav
 function choicesOf(contents: readonly FileContent[]): readonly Choice[] {
   const configs = contents.flatMap((content) => content.configs);
   for (const config of configs) config.name = deviceName(config.name);
-  const choices = [...grouped(configs, ({ name }) => name.toLowerCase()).values()].flatMap(([first, ...others]) =>
+  const choices = [...Map.groupBy(configs, ({ name }) => name.toLowerCase()).values()].flatMap(([first, ...others]) =>
     first === undefined ? [] : [chooseVersion([first, ...others])],
   );
   return sortedBy(choices, ({ chosen }) => chosen.name);
@@ -246,8 +249,8 @@ const rivalReasons: Readonly<Record<Rival["relation"], (chosen: SwitchConfig) =>
 };
 
 function fileUses(contents: readonly FileContent[], choices: readonly Choice[], facts: SavedFacts): readonly FileUse[] {
-  const used = grouped(choices, ({ chosen }) => chosen.file);
-  const rivals = grouped(
+  const used = Map.groupBy(choices, ({ chosen }) => chosen.file);
+  const rivals = Map.groupBy(
     choices.flatMap(({ chosen, rivals: own }) => own.map((rival) => ({ ...rival, chosen }))),
     ({ config }) => config.file,
   );

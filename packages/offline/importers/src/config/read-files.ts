@@ -1,5 +1,4 @@
 /** Finds out what each file contains, and reads it. One file can have the output of several commands and switches. */
-import { grouped } from "@trunkline/model";
 import type { SavedFile } from "./config-import.ts";
 import { readCumulus } from "./cumulus/read-cumulus.ts";
 import { readIndented } from "./indented/read-indented.ts";
@@ -60,7 +59,7 @@ export function readFile(
   const configs: SwitchConfig[] = [];
   const tables: SavedTables[] = [];
   let unsupported: string | undefined;
-  for (const [host, own] of grouped(sections, (section) => section.host ?? firstHost)) {
+  for (const [host, own] of Map.groupBy(sections, (section) => section.host ?? firstHost)) {
     const { lines, doubts, ...choice } = latestOutput(own);
     const syntax = syntaxOf(lines);
     for (const command of syntax === undefined ? [] : (typed[configs.length] ?? []))

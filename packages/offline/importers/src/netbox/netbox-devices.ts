@@ -14,7 +14,6 @@ import type {
   Port,
   PortVlans,
 } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import { at, isAbsent, itemsOf, maybeFlag, maybeNumber, maybeText, numberOf, textOf } from "../source.ts";
 import type { Source } from "../source.ts";
 import { byId, choiceOf, idOf, macOf, nameOf } from "./netbox-export.ts";
@@ -73,7 +72,7 @@ export function deviceTable(
 ): DeviceTable {
   const interfaces = netbox.list("dcim/interfaces");
   const interfacesById = byId(interfaces);
-  const byDevice = grouped(interfaces, (port) => idOf(at(port, "device")));
+  const byDevice = Map.groupBy(interfaces, (port) => idOf(at(port, "device")));
   const all = netbox.list("dcim/devices").filter((device) => byDevice.has(numberOf(at(device, "id"))));
   const isLeftOut = (device: Source): boolean => absentStates.has(choiceOf(at(device, "status")) ?? "");
   const present = all.filter((device) => !isLeftOut(device));
@@ -95,7 +94,7 @@ export function deviceTable(
       const name = names.get(numberOf(at(device, "id"))) ?? "";
       read.set(numberOf(at(port, "id")), readInterface(port, device, name));
     }
-  const children = grouped(
+  const children = Map.groupBy(
     [...read.values()].filter(({ source }) => virtualTypes.has(choiceOf(at(source, "type")) ?? "")),
     ({ source, device, name }) => idOf(at(source, "parent")) ?? `${device}\u0000${name.replace(/\.\d+$/, "")}`,
   );

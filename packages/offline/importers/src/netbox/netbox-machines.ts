@@ -4,7 +4,6 @@
  */
 import { bareAddress } from "@trunkline/fabric";
 import type { Cluster, Endpoint, Nic, NoteList } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import { at, itemsOf, maybeNumber, maybeText, numberOf, textOf } from "../source.ts";
 import type { Source } from "../source.ts";
 import type { DeviceTable } from "./netbox-devices.ts";
@@ -37,7 +36,7 @@ export function endpointsOf(
 ): readonly Endpoint[] {
   const machines = netbox.list("virtualization/virtual-machines");
   const names = machines.map((machine) => textOf(at(machine, "name")));
-  const portsOf = grouped(netbox.list("virtualization/interfaces"), (port) => idOf(at(port, "virtual_machine")));
+  const portsOf = Map.groupBy(netbox.list("virtualization/interfaces"), (port) => idOf(at(port, "virtual_machine")));
   return machines.flatMap((machine, index) => {
     const state = choiceOf(at(machine, "status"));
     const name = names[index] ?? "";

@@ -5,7 +5,6 @@
  */
 import { bareAddress, carries, disjointSets } from "@trunkline/fabric";
 import type { Device, Gateway, Link, NoteList, Port, Segment } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 
 const everyVlan = { vlans: { kind: "trunk", trunks: "all" }, knowledge: "assumed" } as const;
 
@@ -29,7 +28,7 @@ export function withBackplanes(
     ports.set(device, [...(ports.get(device) ?? []), { name: port, ...everyVlan }]);
     return { device, port };
   };
-  for (const members of grouped(devices, ({ name }) => chassisOf(name)).values()) {
+  for (const members of Map.groupBy(devices, ({ name }) => chassisOf(name)).values()) {
     const [first, ...others] = members.map(({ name }) => name);
     if (first === undefined || chassisOf(first) === undefined) continue;
     if (others.length > 0)
@@ -66,7 +65,7 @@ export function stackGateways(
   chassisOf: (device: string) => string | undefined,
 ): readonly Gateway[] {
   const routers = devices.filter(({ kind }) => kind !== "host");
-  const members = grouped(routers, ({ name }) => chassisOf(name));
+  const members = Map.groupBy(routers, ({ name }) => chassisOf(name));
   return segments.flatMap(({ name: segment, vlan }): readonly Gateway[] => {
     const own = routers.flatMap(({ name, interfaces = [] }) =>
       interfaces.flatMap((one) =>
@@ -80,7 +79,7 @@ export function stackGateways(
     );
     const isGateway = gateways.some((gateway) => gateway.segment === segment);
     if (others.length > 0 || stack.length < 2 || isRoutedPort || isGateway) return [];
-    const families = grouped(own, ({ address }) => address.includes(":"));
+    const families = Map.groupBy(own, ({ address }) => address.includes(":"));
     // With several addresses of one family, the gateway address of the hosts is unknown.
     return [...families.values()].flatMap(([only, ...more]) =>
       only === undefined || more.length > 0

@@ -1,5 +1,4 @@
 /** Reads `pvesh get /cluster/resources --output-format json`, and the answer of the same API call. */
-import { grouped } from "@trunkline/model";
 import type { PowerState } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { countedOnce } from "../counted-once.ts";
@@ -44,7 +43,7 @@ export function readProxmox(sheets: readonly Sheet[], notes: Notes): Estate | un
   };
   const [nodes, guests] = [ofType("node", "node"), ofType("qemu", "VM")];
   const offline = new Set(nodes.filter(isOffline).map((row) => keyIn(row, "node")));
-  const byNode = grouped(guests, (row) => keyIn(row, "node"));
+  const byNode = Map.groupBy(guests, (row) => keyIn(row, "node"));
   for (const node of offline) {
     const names = byNode.get(node)?.map(nameOf) ?? [];
     const vms = names.length === 0 ? "" : ` with its VMs (${someNames(names)})`;
@@ -74,7 +73,7 @@ export function readProxmox(sheets: readonly Sheet[], notes: Notes): Estate | un
 function clusterNames(resources: readonly Resource[]): ReadonlyMap<Sheet, string> {
   const ofNodes = new Map<string, string>();
   const names = new Map<Sheet, string>();
-  for (const [sheet, rows] of grouped(resources, (row) => row.sheet)) {
+  for (const [sheet, rows] of Map.groupBy(resources, (row) => row.sheet)) {
     const nodes = [...new Set(rows.map((row) => row.text("node")))].filter((node) => node !== "");
     const name = nodes.map((node) => ofNodes.get(node)).find((known) => known !== undefined) ?? sheet.file;
     for (const node of nodes) ofNodes.set(node, name);

@@ -1,12 +1,11 @@
 /** Makes rules of the columns "Cluster rule(s)" and "Cluster rule name(s)" of RVTools. */
-import { grouped } from "@trunkline/model";
 import type { EstateVm } from "../estate.ts";
 import type { Notes } from "../notes.ts";
 import type { FoundRule } from "./imported-rule.ts";
 
 export function clusterRules(vms: readonly EstateVm[], notes: Notes): readonly FoundRule[] {
   const members = vms.flatMap((vm) => (vm.rules ?? []).map((rule) => ({ vm, ...rule })));
-  const rules = grouped(members, ({ vm, name }) => JSON.stringify([vm.cluster, name]));
+  const rules = Map.groupBy(members, ({ vm, name }) => JSON.stringify([vm.cluster, name]));
   return [...rules.values()].flatMap((own): readonly FoundRule[] => {
     const { name = "", kind: written = "" } = own[0] ?? {};
     const kind = kinds.get(written.toLowerCase().replaceAll(/[^a-z]/g, ""));

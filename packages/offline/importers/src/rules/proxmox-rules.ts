@@ -1,5 +1,4 @@
 /** Reads `pvesh get /cluster/ha/rules --output-format json` (PVE::HA::Rules in pve-ha-manager). */
-import { grouped } from "@trunkline/model";
 import type { EstateVm } from "../estate.ts";
 import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
@@ -20,7 +19,7 @@ export const proxmoxRuleList = {
 } as const;
 
 export function proxmoxRules(sheets: readonly Sheet[], vms: readonly EstateVm[], notes: Notes): readonly FoundRule[] {
-  const known = grouped(vms, ({ id }) => id);
+  const known = Map.groupBy(vms, ({ id }) => id);
   return notes.each(rowsIn(sheets, proxmoxRuleList), "rule", (row): FoundRule => {
     const members = partsOf(row.text("resources")).flatMap((resource): readonly RuleMember[] => {
       const [kind, id = ""] = resource.split(":");

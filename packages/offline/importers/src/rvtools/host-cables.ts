@@ -5,7 +5,7 @@
  */
 import { carries, endName, macText } from "@trunkline/fabric";
 import type { FabricEnd, LinkSource, Port, PortHint } from "@trunkline/fabric";
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import { HostIndex } from "../match-hosts.ts";
 import type { Notes } from "../notes.ts";
 import { uplinksOf } from "./host-network.ts";
@@ -115,7 +115,7 @@ function descriptions(networks: readonly HostNetwork[]): Finder {
     const forms = /^[\d.]+$/.test(name) ? [name] : [name, name.replace(/\..*/, "")];
     return [...new Set(forms)].map((form) => ({ words: wordsIn(form), network }));
   });
-  const byWords = grouped(names, ({ words }) => words.join(" "));
+  const byWords = Map.groupBy(names, ({ words }) => words.join(" "));
   const longest = names.reduce((most, { words }) => Math.max(most, words.length), 0);
   const hostIn = (text: string): HostNetwork | undefined => {
     const words = wordsIn(text);
@@ -160,7 +160,7 @@ function macTables(networks: readonly HostNetwork[]): Finder {
   return ({ macs = [] }) => {
     const known = macs.flatMap((mac) => owners.get(mac) ?? []);
     const [network, own] =
-      [...grouped(known, (one) => one.network)].find(([, some]) => 2 * some.length > macs.length) ?? [];
+      [...Map.groupBy(known, (one) => one.network)].find(([, some]) => 2 * some.length > macs.length) ?? [];
     if (network === undefined || known.some((one) => one.isOfHost && one.network !== network)) return undefined;
     const [uplink, other] = own?.flatMap((one) => one.uplink ?? []) ?? [];
     return { network, source: "mac-table", uplink: other === undefined ? uplink : undefined };

@@ -1,6 +1,6 @@
 /** Reads the uplinks, port groups and VMkernel adapters of each host. Pure. */
 import { macText } from "@trunkline/fabric";
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { someNames } from "../notes.ts";
 import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
@@ -70,7 +70,7 @@ export function hostNetworks(sheets: readonly Sheet[], found: RvtoolsExport, not
       row,
     };
   };
-  const vmsOf = grouped(found.vms, ({ host }) => host);
+  const vmsOf = Map.groupBy(found.vms, ({ host }) => host);
   return found.clusters.flatMap(({ hosts }) => {
     const usedOn = (some: readonly EsxHost[]) => {
       const all = some.flatMap((host) => vmsOf.get(host) ?? []).flatMap((vm) => vm.adapters);
@@ -121,7 +121,7 @@ function managementSwitches(
   used: readonly { readonly network: string }[],
 ): ReadonlySet<string> {
   const switchOf = (network: string): string => groups.find(({ name }) => name === network)?.switch ?? "";
-  const local = [...grouped(adapters, (row) => switchOf(row.text("network")))].filter(
+  const local = [...Map.groupBy(adapters, (row) => switchOf(row.text("network")))].filter(
     ([name, own]) =>
       name !== "" &&
       own.every((row) => row.text("address").startsWith("169.254.")) &&

@@ -1,5 +1,5 @@
 /** Finds the port groups of each host. A name means different VLANs on different hosts and distributed switches. Pure. */
-import { append, grouped, remembered } from "@trunkline/model";
+import { append, remembered } from "@trunkline/model";
 import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
 import { rowsIn } from "../tables/table.ts";
@@ -35,8 +35,8 @@ export class PortGroups {
       if (row.text("host") === "") distributed.push(group);
       else if (host !== undefined) remembered(this.#standard, host, () => new Map()).set(name, group);
     }
-    this.#distributed = grouped(distributed, ({ name }) => name);
-    this.#bySwitch = grouped(distributed, (group) => group.switch);
+    this.#distributed = Map.groupBy(distributed, ({ name }) => name);
+    this.#bySwitch = Map.groupBy(distributed, (group) => group.switch);
     const members = [
       ...rowsIn(sheets, dvSwitch).flatMap((row) => listIn(row.text("members")).map((name) => ({ name, row }))),
       ...rowsIn(sheets, vNic).map((row) => ({ name: row.text("host"), row })),

@@ -1,5 +1,5 @@
 /** Reads the hosts and VMs of an RVTools export for planning, with their loads, networks and rules. Pure. */
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { ClusterRule, Estate, EstateHost, EstateVm } from "../estate.ts";
 import { someNames } from "../notes.ts";
@@ -39,7 +39,7 @@ export function readRvtools(sheets: readonly Sheet[], notes: Notes): Estate | un
   );
   // vCenter reports 0 MHz for all VMs if it has no statistics.
   const hasLoads = [...usedMHz.values()].some((mhz) => mhz > 0);
-  const uuids = grouped(found.vms, ({ row }) => row.text("uuid").toLowerCase());
+  const uuids = Map.groupBy(found.vms, ({ row }) => row.text("uuid").toLowerCase());
   const vmOf = ({ name, row, host, power, adapters }: EsxVm, at: number): EstateVm => {
     const { vcpus, memoryMiB } = sizeOf(row);
     const [uuid, cluster] = [row.text("uuid"), clusters.get(host)];
@@ -65,7 +65,7 @@ export function readRvtools(sheets: readonly Sheet[], notes: Notes): Estate | un
     };
   };
   const vms = found.vms.flatMap((vm, at) => notes.attempt("VM", vm.name, () => vmOf(vm, at)) ?? []);
-  for (const [cluster, members] of grouped(found.vms, ({ host }) => clusters.get(host)))
+  for (const [cluster, members] of Map.groupBy(found.vms, ({ host }) => clusters.get(host)))
     if (cluster !== undefined) noteDifferentVlans(found, cluster, members, notes);
   return { system: "vSphere", hosts: [...hosts.values()], vms };
 }

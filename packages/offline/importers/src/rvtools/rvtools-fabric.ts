@@ -22,7 +22,7 @@ import type {
   Port,
   PortHint,
 } from "@trunkline/fabric";
-import { TrunklineError, countText, grouped, remembered } from "@trunkline/model";
+import { TrunklineError, countText, remembered } from "@trunkline/model";
 import { HostIndex, plainName } from "../match-hosts.ts";
 import { someNames } from "../notes.ts";
 import type { Notes } from "../notes.ts";
@@ -126,7 +126,7 @@ function namesOf<Thing>(
     const { name, location } = describe(thing);
     return { thing, name: deviceName(name), location };
   });
-  const groups = [...grouped(described, ({ name }) => name).values()];
+  const groups = [...Map.groupBy(described, ({ name }) => name).values()];
   return new Map(
     groups.flatMap((sameNamed) => {
       const names = uniqueNames(sameNamed);

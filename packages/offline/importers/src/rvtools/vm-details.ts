@@ -1,5 +1,5 @@
 /** Joins the rows of vCPU, vMemory and vNetwork to the VMs of vInfo, by the best columns that both sheets have. Pure. */
-import { countText, grouped } from "@trunkline/model";
+import { countText } from "@trunkline/model";
 import { plainName } from "../match-hosts.ts";
 import { someNames } from "../notes.ts";
 import type { Notes } from "../notes.ts";
@@ -17,19 +17,19 @@ export class VmDetails {
   readonly #notes: Notes;
 
   constructor(vms: readonly VmRow[], notes: Notes) {
-    this.#byUuid = grouped(
+    this.#byUuid = Map.groupBy(
       vms.filter((vm) => uuidOf(vm) !== ""),
       uuidOf,
     );
-    this.#byName = grouped(vms, nameOf);
-    this.#byNameAndHost = grouped(vms, nameAndHostOf);
+    this.#byName = Map.groupBy(vms, nameOf);
+    this.#byNameAndHost = Map.groupBy(vms, nameAndHostOf);
     this.#notes = notes;
   }
 
   /** If several rows may be those of a VM, the rows that fit best are used, and of these the ones of the last sheet. */
   of<Detail extends DetailRow>(rows: readonly Detail[]): ReadonlyMap<VmRow, readonly Detail[]> {
     const joined = new Map<VmRow, { readonly misfits: number; readonly rows: Detail[] }>();
-    for (const [sheet, own] of grouped(rows, (row) => row.sheet)) {
+    for (const [sheet, own] of Map.groupBy(rows, (row) => row.sheet)) {
       // Old versions have the BIOS UUID in one sheet, and the UUID of vCenter in others.
       const hasUuids = own.some((row) => this.#byUuid.has(uuidOf(row)));
       const [unknown, unclear] = [new Set<string>(), new Set<string>()];

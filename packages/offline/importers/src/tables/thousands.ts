@@ -1,12 +1,11 @@
 /** Decides how each file separates thousands, so that `3,000` has one meaning. Pure. */
-import { grouped } from "@trunkline/model";
 import type { Sheet } from "./sheet.ts";
 import { rowsIn } from "./table.ts";
 import type { TableKind } from "./table.ts";
 
 /** A file whose own numbers prove nothing follows the other files, if they agree. */
 export function withThousands(sheets: readonly Sheet[], kinds: readonly TableKind[]): readonly Sheet[] {
-  const files = grouped(sheets, ({ file }) => file);
+  const files = Map.groupBy(sheets, ({ file }) => file);
   const proven = new Map([...files].map(([file, own]) => [file, separatorsIn(own, kinds)]));
   const all = [...new Set([...proven.values()].flat())];
   return sheets.map((sheet) => {

@@ -4,7 +4,7 @@
  */
 import { bridgeName, endName, loadOverTime, memoryPath } from "@trunkline/fabric";
 import type { Endpoint, FabricIndex, LinkView, TimedMove } from "@trunkline/fabric";
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { extendersOf, isPortOf } from "../settings/extenders.ts";
 import type { Extender } from "../settings/extenders.ts";
 import { linkQos } from "../settings/qos.ts";
@@ -81,7 +81,7 @@ export function evacuations(index: FabricIndex, sources: ReportSources, judge: H
         .filter(({ vms }) => vms.length > 0)
         .map((entry) => ({ ...entry, memoryMiB: memoryOf(entry.vms) }))
         .sort((left, right) => right.memoryMiB - left.memoryMiB);
-      return [...grouped(loaded, ({ host }) => cablingOf(index, host)).values()];
+      return [...Map.groupBy(loaded, ({ host }) => cablingOf(index, host)).values()];
     })
     .sort((left, right) => (right[0]?.memoryMiB ?? 0) - (left[0]?.memoryMiB ?? 0));
   return {
@@ -186,7 +186,7 @@ function simulate(
   return {
     moved: { vms: moved.length, memoryMiB: memoryOf(moved) },
     durationMs: timeline.moves.some(({ kind }) => kind === "ended") ? timeline.makespanMs : null,
-    leftOut: [...grouped(leftOut, ({ why }) => why)].map(([why, own]) => ({ why, vms: own.map(({ vm }) => vm) })),
+    leftOut: [...Map.groupBy(leftOut, ({ why }) => why)].map(([why, own]) => ({ why, vms: own.map(({ vm }) => vm) })),
     links: links.sort(
       (a, b) =>
         (b.busyMs ?? 0) - (a.busyMs ?? 0) ||

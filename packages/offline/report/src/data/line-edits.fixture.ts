@@ -3,7 +3,6 @@ import { carries, hasVlan, indexFabric, parseVlans } from "@trunkline/fabric";
 import type { Device, Fabric, Port } from "@trunkline/fabric";
 import { importConfigs } from "@trunkline/importers";
 import type { SavedFile } from "@trunkline/importers";
-import { grouped } from "@trunkline/model";
 import { fabricReport } from "./report.ts";
 import type { FabricReport } from "./report.ts";
 
@@ -26,7 +25,7 @@ export function reporterFor(design: readonly SavedFile[], vlan: number): (files:
         group: port.lag === undefined ? `${device} ${port.name}` : `${mlag} ${port.lag}`,
       }));
     });
-  const hosts = [...grouped(ends, ({ group }) => group).values()].map((own, at) => ({ name: `host${at}`, own }));
+  const hosts = [...Map.groupBy(ends, ({ group }) => group).values()].map((own, at) => ({ name: `host${at}`, own }));
   return (files) => {
     const switches = importConfigs(files);
     const { devices, links, segments } = switches.fabric;

@@ -4,7 +4,6 @@
  */
 import { bridgeName, bridgedPath, gatewayChoice, listed, segmentMembers } from "@trunkline/fabric";
 import type { FabricIndex, Gateway } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import { naturally } from "./natural-order.ts";
 import type { ReportSources } from "./sources.ts";
 import type { Trombone } from "./trombones.ts";
@@ -12,7 +11,9 @@ import type { Trombone } from "./trombones.ts";
 export function localDetours(index: FabricIndex, { places }: ReportSources): readonly Trombone[] {
   const detours = index.fabric.gateways.flatMap((gateway) => detoursOf(index, gateway));
   return [
-    ...grouped(detours, ({ gateway, router, crossing }) => [gateway.kind, router, crossing.from].join("\n")).values(),
+    ...Map.groupBy(detours, ({ gateway, router, crossing }) =>
+      [gateway.kind, router, crossing.from].join("\n"),
+    ).values(),
   ].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
@@ -62,7 +63,7 @@ function detoursOf(index: FabricIndex, gateway: Gateway) {
   const routers = ["hsrp", "vrrp", "glbp"].includes(kind) ? members.map(({ device }) => device) : [];
   if (!routers.some((one) => routers.some((other) => isRival(one, other)))) return [];
   const { endpoints, byPolicy } = segmentMembers(index, segment);
-  const alike = grouped([...new Set([...endpoints.keys(), ...byPolicy])].sort(naturally), (host) =>
+  const alike = Map.groupBy([...new Set([...endpoints.keys(), ...byPolicy])].sort(naturally), (host) =>
     index
       .linksOf(host)
       .map(({ far }) => far.device)

@@ -20,7 +20,6 @@ import {
 } from "@trunkline/fabric";
 import type { ConfigChange, Device, Fabric, FabricIndex, Port } from "@trunkline/fabric";
 import type { LeafFault } from "@trunkline/importers";
-import { grouped } from "@trunkline/model";
 import { settingsAt } from "../settings/setting-finding.ts";
 import type { SettingFinding, TypedCommands } from "../settings/setting-finding.ts";
 import type { ReportSources } from "./sources.ts";
@@ -102,7 +101,7 @@ function draftOf(index: FabricIndex, sources: ReportSources, group: FindingGroup
     sources,
     group.flatMap(({ fix = [] }) => fix),
   );
-  const texts = [...grouped(changes, deviceOf)].map(([device, own]) => ({
+  const texts = [...Map.groupBy(changes, deviceOf)].map(([device, own]) => ({
     device,
     lines: withoutRepeatedHeads(renderChanges(index.fabric, own)),
   }));
@@ -131,7 +130,7 @@ function merged(index: FabricIndex, sources: ReportSources, changes: readonly Co
     "port" in change
       ? `${change.kind} ${change.port.device}/${change.kind === "set-mtu" ? change.port.port : vlanPortOf(index.fabric, change.port)}`
       : JSON.stringify(change);
-  return [...grouped(changes, keyOf).values()].flatMap((own): readonly ConfigChange[] => {
+  return [...Map.groupBy(changes, keyOf).values()].flatMap((own): readonly ConfigChange[] => {
     const [first] = own;
     if (first?.kind === "set-mtu") {
       const mtu = Math.max(...own.map((one) => ("mtu" in one ? (one.mtu ?? 0) : 0)));
@@ -190,7 +189,7 @@ function prove(
   drafts: readonly Draft[],
 ): (draft: Draft) => string | undefined {
   const isSaved = (device: string): boolean => sources.switches?.configs.has(device) === true;
-  const byDevice = grouped(
+  const byDevice = Map.groupBy(
     drafts
       .filter((draft) => !isOfTunnel(draft))
       .flatMap(({ texts }) => texts)
@@ -241,7 +240,7 @@ function tunnelsAfter(index: FabricIndex, sources: ReportSources, drafts: readon
   const [after, reversed] = [texts, texts.toReversed()].map((order) =>
     switches?.importAgain(
       new Map(
-        [...grouped(order, ({ device }) => device)].map(([name, own]) => [name, own.flatMap(({ lines }) => lines)]),
+        [...Map.groupBy(order, ({ device }) => device)].map(([name, own]) => [name, own.flatMap(({ lines }) => lines)]),
       ),
     ),
   );

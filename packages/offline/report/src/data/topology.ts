@@ -4,7 +4,7 @@
  */
 import { bridgeTable, unknownCablesOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import { hostGroups, vmsOn } from "./host-groups.ts";
 import { naturally } from "./natural-order.ts";
 import type { Problem } from "./problems.ts";
@@ -55,7 +55,7 @@ type Neighbours = (unit: Unit) => readonly Unit[];
 export function topologyOf(index: FabricIndex, problems: readonly Problem[]): ReportTopology {
   const critical = problems.filter(({ severity }) => severity === "block");
   const faulty = new Set(critical.flatMap(({ causes }) => causes.map(({ device }) => device)));
-  const groups = [...grouped(unitsOf(index), ({ site }) => site)]
+  const groups = [...Map.groupBy(unitsOf(index), ({ site }) => site)]
     .sort(([left], [right]) => naturally(left, right))
     .flatMap(([, units]) => groupsOfSite(index, units, faulty));
   const nodeOf = new Map(groups.flatMap(({ units }, at) => devicesOf(units).map((device) => [device, at] as const)));
@@ -81,7 +81,7 @@ export function topologyOf(index: FabricIndex, problems: readonly Problem[]): Re
       problems: [...(marks.get(String(at)) ?? [])],
     };
   });
-  const between = grouped(index.fabric.links, ({ a, b }) => edgeKey(nodeOf.get(a.device), nodeOf.get(b.device)));
+  const between = Map.groupBy(index.fabric.links, ({ a, b }) => edgeKey(nodeOf.get(a.device), nodeOf.get(b.device)));
   const edges = [...between].flatMap(([key, links]): readonly TopologyLine[] => {
     const [a, b] = key.split(" ").map(Number);
     if (a === undefined || b === undefined) return [];
@@ -115,7 +115,7 @@ function problemMarks(
 }
 
 function unitsOf(index: FabricIndex): readonly Unit[] {
-  const sizes = grouped(index.fabric.devices, ({ site }) => site ?? "");
+  const sizes = Map.groupBy(index.fabric.devices, ({ site }) => site ?? "");
   const shown = new Set(
     [...sizes]
       .sort(([, a], [, b]) => b.length - a.length)
@@ -169,14 +169,14 @@ function groupsOfSite(index: FabricIndex, units: readonly Unit[], faulty: Readon
   }
   const groups: UnitGroup[] = [];
   const groupOf = new Map<Unit, number>();
-  for (const [row, members] of [...grouped(units, (unit) => rows.get(unit) ?? 0)].sort(([a], [b]) => b - a)) {
+  for (const [row, members] of [...Map.groupBy(units, (unit) => rows.get(unit) ?? 0)].sort(([a], [b]) => b - a)) {
     const uplinks = (unit: Unit): string =>
       [...new Set(neighbours(unit).flatMap((other) => groupOf.get(other) ?? []))].sort((a, b) => a - b).join();
     const ways: readonly ((unit: Unit) => unknown)[] = [
       (unit) => (row === 0 ? `${uplinks(unit)} ${unit.cluster}` : unit),
       (unit) => `${uplinks(unit)} ${leavesSite(unit)} ${unit.devices.some((device) => faulty.has(device))}`,
     ];
-    const tries = ways.map((keyOf) => [...grouped(members, keyOf).values()]);
+    const tries = ways.map((keyOf) => [...Map.groupBy(members, keyOf).values()]);
     const merged = tries.find(({ length }) => length <= nodesInRow) ?? tries.at(-1) ?? [];
     const fitting = [...merged.slice(0, nodesInRow - 1), merged.slice(nodesInRow - 1).flat()].filter(
       ({ length }) => length > 0,

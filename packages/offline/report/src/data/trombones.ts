@@ -1,7 +1,6 @@
 /** Finds the sites from which a VLAN reaches its gateway only in another site, with the VMs that are or could be there. */
 import { areJoined, bridgedPath, gatewayDetour, gatewaysOfNic, ordered, segmentMembers } from "@trunkline/fabric";
 import type { FabricIndex, Gateway, GatewayDetour } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import { naturally } from "./natural-order.ts";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 
@@ -44,7 +43,7 @@ interface SiteDetour extends GatewayDetour {
 
 export function trombonesOf(index: FabricIndex, sources: ReportSources): readonly Trombone[] {
   const detours = ordered(index).gateways.flatMap((gateway) => detoursOf(index, gateway));
-  const alike = grouped(detours, ({ gateway, site, routers, doubt }) =>
+  const alike = Map.groupBy(detours, ({ gateway, site, routers, doubt }) =>
     JSON.stringify([site, routers, gateway.kind, doubt === undefined, hasMemberIn(index, gateway, site)]),
   );
   return [...alike.values()]
@@ -59,7 +58,7 @@ function detoursOf(index: FabricIndex, gateway: Gateway): readonly SiteDetour[] 
   const vms = index
     .endpointsIn(gateway.segment)
     .filter(({ kind, nics }) => kind === "vm" && nics.some((nic) => gatewaysOfNic(index, nic).includes(gateway)));
-  return [...grouped(sendersOf(index, gateway), (device) => index.siteOf(device))].flatMap(([site, devices]) => {
+  return [...Map.groupBy(sendersOf(index, gateway), (device) => index.siteOf(device))].flatMap(([site, devices]) => {
     // The router depends on the site, not on the host, so one connected device stands for its site.
     const from =
       devices.find((device) =>

@@ -2,7 +2,6 @@
 import { bridgeName, carries, devicesOnWay, hasVlan } from "@trunkline/fabric";
 import type { FabricIndex, NicState } from "@trunkline/fabric";
 import type { UnreadLine } from "@trunkline/importers";
-import { grouped } from "@trunkline/model";
 import { settingsAt } from "../settings/setting-finding.ts";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 
@@ -38,7 +37,7 @@ export const unreadLinesOf = (sources: ReportSources): readonly PlacedLine[] =>
 
 /** The command with the most lines comes first. */
 export const unreadCommands = (sources: ReportSources): readonly UnreadCommand[] =>
-  [...grouped(placedLines(sources), ({ command }) => command)]
+  [...Map.groupBy(placedLines(sources), ({ command }) => command)]
     .map(([command, lines]) => ({
       command,
       isAccepted: isAccepted(sources, { command }),
@@ -64,7 +63,7 @@ export function lineFinder(index: FabricIndex, sources: ReportSources): LineFind
     return line.port !== undefined && cables.length === 0 ? [] : [{ ...line, cables }];
   });
   if (lines.length === 0) return () => undefined;
-  const byBridge = grouped(lines, ({ device }) => bridgeName(index, device));
+  const byBridge = Map.groupBy(lines, ({ device }) => bridgeName(index, device));
   return (segment, state) => {
     const { host, uplinks } = state;
     const vlan = index.vlanOf(segment, host) ?? 0;

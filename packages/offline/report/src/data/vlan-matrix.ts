@@ -1,7 +1,7 @@
 /** Matrices of VLANs and hosts or switches. Devices with equal results share a column, which keeps large clusters readable. */
 import { checkFabric, hostAdapters, undefinedVlans, untaggedVlan } from "@trunkline/fabric";
 import type { Cluster, Device, Endpoint, FabricIndex, Segment } from "@trunkline/fabric";
-import { append, grouped, listText } from "@trunkline/model";
+import { append, listText } from "@trunkline/model";
 import { warning } from "../settings/setting-finding.ts";
 import type { SettingFinding } from "../settings/setting-finding.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
@@ -67,7 +67,7 @@ export function judgedClusters(index: FabricIndex, judge: HostJudge): readonly J
       const ofVms = hosts
         .flatMap((host) => vmsOn(index, host))
         .flatMap(({ nics }) => [...new Map(nics.map((nic) => [networkKey(nic), nic])).values()]);
-      const [nics, adapters] = [grouped(ofVms, networkKey), grouped(hostAdapters(index, hosts), networkKey)];
+      const [nics, adapters] = [Map.groupBy(ofVms, networkKey), Map.groupBy(hostAdapters(index, hosts), networkKey)];
       const rows = [...new Set([...nics.keys(), ...adapters.keys()])].map((key) => {
         const [used = [], own = []] = [nics.get(key), adapters.get(key)];
         const { segment = "", network } = used[0] ?? own[0] ?? {};
@@ -118,7 +118,7 @@ export function withRedCells(
   return [
     ...settings.map((setting): SettingFinding => (cutting.has(setting) ? { ...setting, severity: "block" } : setting)),
     ...[
-      ...grouped(
+      ...Map.groupBy(
         red.filter(({ subject = "" }) => !reported.has(subject)),
         ({ why }) => why,
       ),
@@ -171,7 +171,7 @@ function cutOffVms(
   const numbers = new Map(broken.map((row, at) => [networkKey(row), at]));
   const rowsOf = ({ nics }: Endpoint): readonly number[] =>
     [...new Set(nics.flatMap((nic) => numbers.get(networkKey(nic)) ?? []))].sort((a, b) => a - b);
-  const groups = grouped(
+  const groups = Map.groupBy(
     vms.filter((vm) => rowsOf(vm).length > 0),
     (vm) => rowsOf(vm).join(),
   );
@@ -197,7 +197,7 @@ function cutOffVms(
 function withSharedColumns(devices: readonly string[], rows: readonly MatrixRow[]): VlanMatrix {
   if (devices.length <= separateColumns) return { columns: devices.map((device) => [device]), rows };
   const resultsAt = (at: number): string => rows.map(({ cells }) => `${cells[at]?.state} ${cells[at]?.problem}`).join();
-  const columns = [...grouped([...devices.keys()], resultsAt).values()];
+  const columns = [...Map.groupBy([...devices.keys()], resultsAt).values()];
   return {
     columns: columns.map((places) => places.flatMap((at) => devices[at] ?? [])),
     rows: rows.map((row) => ({ ...row, cells: columns.flatMap(([at = 0]) => row.cells[at] ?? []) })),
@@ -220,7 +220,7 @@ export function switchMatrix(index: FabricIndex, sources: ReportSources, problem
   const switches = index.fabric.devices
     .filter(({ kind }) => kind === "switch")
     .toSorted((left, right) => naturally(left.name, right.name));
-  const lines = grouped(
+  const lines = Map.groupBy(
     unreadLinesOf(sources).filter(({ port }) => port === undefined),
     ({ device }) => device,
   );

@@ -2,7 +2,6 @@
 import { bareAddress, disjointSets, networkOf, unequalSettings } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import type { SwitchConfig } from "@trunkline/importers";
-import { grouped } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
 import {
   anycastRows,
@@ -56,7 +55,7 @@ const groupsBy = <Item>(
   items: readonly Item[],
   keyOf: (item: Item) => string | number | undefined,
 ): readonly (readonly Item[])[] =>
-  [...grouped(items, keyOf)].flatMap(([key, own]) => (key === undefined || own.length < 2 ? [] : [own]));
+  [...Map.groupBy(items, keyOf)].flatMap(([key, own]) => (key === undefined || own.length < 2 ? [] : [own]));
 
 const enabledPorts = (configs: readonly SwitchConfig[], ...roles: readonly string[]) =>
   configs.flatMap((config) =>
@@ -92,7 +91,7 @@ function pairGroups(index: FabricIndex, sources: ReportSources, pair: readonly S
   const partnered = new Set([...matched, ...cabled].flat().map(({ name }) => name));
   const namesakes = groupsBy(channels, ({ name, port }) => (partnered.has(name) ? undefined : port.name));
   const svis = enabledPorts(pair, "svi");
-  const lonely = [...grouped(svis, ({ port }) => port.vlan).values()].flatMap(([svi, other]): readonly Group[] => {
+  const lonely = [...Map.groupBy(svis, ({ port }) => port.vlan).values()].flatMap(([svi, other]): readonly Group[] => {
     const peer = pair.find((config) => config !== svi?.config && config.vlans.has(svi?.port.vlan ?? 0));
     const segment = segmentOf(index, svi);
     const isAlone =
@@ -147,7 +146,7 @@ function anycastGroups(
   const svis = enabledPorts(configs, "svi");
   const byVlan = new Map(svis.map((svi) => [`${svi.name} ${svi.port.vlan}`, svi]));
   const peers = new Map(pairs.flatMap((pair) => pair.map((config, at) => [config, pair[1 - at]] as const)));
-  const domains = grouped(
+  const domains = Map.groupBy(
     svis,
     ({ name, config, port }) =>
       config.vlans.get(port.vlan ?? 0)?.vni ?? `${index.device(name)?.mlag ?? name} ${port.vlan}`,

@@ -1,6 +1,5 @@
 /** Fabric extenders and the I/O modules of UCS chassis. They switch nothing themselves, so all their traffic uses their uplinks. */
 import type { FabricEnd, FabricIndex } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
 
 export interface Extender {
@@ -23,22 +22,22 @@ export function extendersOf(index: FabricIndex, { switches }: ReportSources): re
     const cables = [...interfaces.values()].filter(
       ({ name, isShutDown }) => name.startsWith("Ethernet") && isShutDown !== true,
     );
-    return [...grouped(cables, ({ extender, parent = "" }) => extender ?? interfaces.get(parent)?.extender)].flatMap(
-      ([number, uplinks]) => {
-        if (number === undefined) return [];
-        const links = index.linksOf(device).filter(({ near }) => isPortOf({ device, number }, near));
-        const capacityBps = uplinks.reduce((sum, { speedBps = Number.NaN }) => sum + speedBps, 0);
-        return [
-          {
-            device,
-            number,
-            uplinks: uplinks.map(({ name }) => name),
-            capacityBps: Number.isNaN(capacityBps) ? null : capacityBps,
-            hosts: [...new Set(links.map(({ far }) => far.device))],
-            hostCapacityBps: links.reduce((sum, link) => sum + (link.capacityBps ?? 0), 0),
-          },
-        ];
-      },
-    );
+    return [
+      ...Map.groupBy(cables, ({ extender, parent = "" }) => extender ?? interfaces.get(parent)?.extender),
+    ].flatMap(([number, uplinks]) => {
+      if (number === undefined) return [];
+      const links = index.linksOf(device).filter(({ near }) => isPortOf({ device, number }, near));
+      const capacityBps = uplinks.reduce((sum, { speedBps = Number.NaN }) => sum + speedBps, 0);
+      return [
+        {
+          device,
+          number,
+          uplinks: uplinks.map(({ name }) => name),
+          capacityBps: Number.isNaN(capacityBps) ? null : capacityBps,
+          hosts: [...new Set(links.map(({ far }) => far.device))],
+          hostCapacityBps: links.reduce((sum, link) => sum + (link.capacityBps ?? 0), 0),
+        },
+      ];
+    });
   });
 }

@@ -2,7 +2,7 @@
 import { bareAddress, isInSubnet, networkOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
-import { grouped, listText } from "@trunkline/model";
+import { listText } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
 import { linesOf, namesGateway, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
@@ -35,9 +35,9 @@ function splitSubnets(index: FabricIndex, configs: readonly SwitchConfig[]): rea
   );
   const haveTrunk = (one: SwitchConfig, other: SwitchConfig): boolean =>
     index.linksOf(one.name).some(({ far, nearPort }) => far.device === other.name && nearPort?.vlans.kind === "trunk");
-  return [...grouped(svis, ({ svi, subnet }) => `${svi.vrf} ${subnet}`).values()].flatMap(
+  return [...Map.groupBy(svis, ({ svi, subnet }) => `${svi.vrf} ${subnet}`).values()].flatMap(
     (own): readonly SettingFinding[] => {
-      const twice = [...grouped(own, ({ config }) => config).values()].filter(({ length }) => length > 1).flat();
+      const twice = [...Map.groupBy(own, ({ config }) => config).values()].filter(({ length }) => length > 1).flat();
       if (twice.length > 0)
         return [
           {
@@ -48,7 +48,7 @@ function splitSubnets(index: FabricIndex, configs: readonly SwitchConfig[]): rea
             places: twice.flatMap(({ config, svi }) => linesOf(config, svi.line)),
           },
         ];
-      const [usual = [], ...others] = [...grouped(own, ({ svi }) => svi.vlan).values()].sort(
+      const [usual = [], ...others] = [...Map.groupBy(own, ({ svi }) => svi.vlan).values()].sort(
         (a, b) => b.length - a.length,
       );
       return others.flat().flatMap((odd): readonly SettingFinding[] => {

@@ -1,14 +1,15 @@
 /** Reports the ESXi port groups whose teaming does not fit the saved configurations of their switch ports. */
 import { channelFault, notifyFault, unequalSettings } from "@trunkline/fabric";
 import type { EqualSetting, FabricIndex, Teaming } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
 import { settingsAt, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
 
 export function teamingFindings(index: FabricIndex, sources: ReportSources): readonly SettingFinding[] {
   const { teaming = [] } = sources;
-  const teams = grouped(teaming, ({ host, usesIpHash, activeUplinks }) => [host, usesIpHash, activeUplinks].join("\n"));
+  const teams = Map.groupBy(teaming, ({ host, usesIpHash, activeUplinks }) =>
+    [host, usesIpHash, activeUplinks].join("\n"),
+  );
   const used = new Set(index.fabric.endpoints.flatMap(({ nics }) => nics.map(({ network }) => network)));
   const silent = teaming.filter(({ network, notifiesSwitches }) => notifiesSwitches === false && used.has(network));
   const faults = [...teams.values()].flatMap(
@@ -21,7 +22,7 @@ export function teamingFindings(index: FabricIndex, sources: ReportSources): rea
       teaming.filter(({ network }) => used.has(network)),
     ),
     ...faults.map((fault): SettingFinding => ({ ...warning, rule: "teaming", ...fault })),
-    ...[...grouped(silent, ({ network }) => network)].map(([network, own]): SettingFinding => ({
+    ...[...Map.groupBy(silent, ({ network }) => network)].map(([network, own]): SettingFinding => ({
       ...warning,
       rule: "announce",
       ...notifyFault(
@@ -47,7 +48,7 @@ function unequalTeaming(
   sources: ReportSources,
   teaming: readonly Teaming[],
 ): readonly SettingFinding[] {
-  const byHost = grouped(teaming, ({ host }) => host);
+  const byHost = Map.groupBy(teaming, ({ host }) => host);
   const isChecked = ({ host, activeUplinks }: Teaming): boolean =>
     activeUplinks.length === 1 ||
     (activeUplinks.length > 0 &&
@@ -56,7 +57,7 @@ function unequalTeaming(
       ));
   return index.fabric.clusters.flatMap(({ hosts }) => {
     const all = hosts.flatMap((name) => (byHost.get(name) ?? []).map((one) => ({ ...one, name })));
-    return [...grouped(all, ({ network }) => network)].flatMap(([network, own]) =>
+    return [...Map.groupBy(all, ({ network }) => network)].flatMap(([network, own]) =>
       unequalSettings(`port group "${network}"`, own, teamingRows)
         .filter(({ members }) => !members.every(isChecked))
         .map(({ finding }): SettingFinding => ({

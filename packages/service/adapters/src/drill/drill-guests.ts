@@ -4,7 +4,7 @@ import { parseLibvirtUri } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { deferred, noShell, unlessAborted } from "@trunkline/ports";
+import { noShell, unlessAborted } from "@trunkline/ports";
 import type { DrillGuests, DrillVm, Hypervisor } from "@trunkline/ports";
 import type { ProgramHost } from "../host-programs/host-program.ts";
 import { hostError } from "../libvirt/errors.ts";
@@ -95,7 +95,7 @@ async function place(
     child.stdin?.end();
     await unlessAborted(ended, systemClock.deadline(limits.removeMs)).catch(() => child.kill("SIGKILL"));
   };
-  const isPlaced = deferred<boolean>();
+  const isPlaced = Promise.withResolvers<boolean>();
   linesOf(child.stdout).on("line", (line) => line === placed && isPlaced.resolve(true));
   child.stdin?.on("error", () => undefined).write(`${Buffer.from(guestProgram(vm)).toString("base64")}\n`);
   if ((await unlessAborted(Promise.race([isPlaced.promise, ended]), signal).catch(() => false)) === true) return remove;
@@ -108,7 +108,7 @@ async function ask(hypervisor: Hypervisor, { id }: DrillVm, question: string, si
     new TrunklineError("host.failed", `the drill's guest on ${hypervisor.host} does not answer: ${why}`);
   const line = await hypervisor.openConsole(id, "serial", signal);
   if (line === undefined) throw failure("it has no console");
-  const answer = deferred<boolean>();
+  const answer = Promise.withResolvers<boolean>();
   let heard = "";
   line.listen(
     (bytes) => {

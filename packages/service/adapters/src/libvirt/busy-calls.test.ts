@@ -1,7 +1,6 @@
 import { domByUuid, domainState, encodeAnswer, pausedReason, runningReason } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
-import { deferred } from "@trunkline/ports";
 import { VirtualClock } from "@trunkline/simulator";
 import { expect, onTestFinished, test } from "vitest";
 import { withBusyCalls } from "./busy-calls.ts";
@@ -16,7 +15,7 @@ async function daemon(slowVms: number, slowMs: number, isAlive = true) {
   const seen = { connections: 0, slowCalls: 0 };
   const open = async (): Promise<Connection> => {
     seen.connections += 1;
-    const closed = deferred<never>();
+    const closed = Promise.withResolvers<never>();
     const places = Array.from({ length: 5 }, () => 0);
     const call = async (_: string, args?: { dom: { uuid: string } }): Promise<object> => {
       if (!isAlive && args === undefined) throw new Error("no answer");

@@ -4,7 +4,7 @@
  */
 import { LibvirtError } from "@trunkline/libvirt";
 import type { CallOptions, Connection, ProcedureName } from "@trunkline/libvirt";
-import { SlowCalls, deferred, sharedLimits, unlessAborted } from "@trunkline/ports";
+import { SlowCalls, sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
 import { systemClock } from "../system/system-clock.ts";
 import { HostBusyError } from "./errors.ts";
@@ -61,7 +61,7 @@ class BusyCalls {
   ): Promise<Result> {
     const { signal } = options;
     if (!mayBeSlow.test(procedure) || signal?.aborted === true) return await call(this.#first, options);
-    const answer = deferred<Result>();
+    const answer = Promise.withResolvers<Result>();
     const giveUp = this.#calls.add(questionOf(procedure, args), async (connection) => {
       await call(connection, { timeoutMs: null }).then(answer.resolve, answer.reject);
     });

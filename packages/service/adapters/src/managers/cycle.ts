@@ -1,7 +1,7 @@
 /** Parts of a reading that both products share. */
 import { createHash } from "node:crypto";
 import { setMaxListeners } from "node:events";
-import { grouped, vmId } from "@trunkline/model";
+import { vmId } from "@trunkline/model";
 import type { ManagedVm, VmId } from "@trunkline/model";
 import { unlessAborted } from "@trunkline/ports";
 import { managerLimits } from "./limits.ts";
@@ -40,7 +40,7 @@ export async function inParallel<Item>(items: readonly Item[], work: (item: Item
 
 /** Sorts the VMs by name. Both products allow equal names, but commands and the fabric identify a VM by its name. */
 export function withUniqueNames(vms: readonly ManagedVm[]): readonly ManagedVm[] {
-  const byName = grouped(vms, ({ name }) => name);
+  const byName = Map.groupBy(vms, ({ name }) => name);
   const named = vms.map((vm) => {
     if (byName.get(vm.name)?.length === 1) return vm;
     let name = `${vm.name}-${vm.key}`;

@@ -84,7 +84,7 @@ async function exchange(
   const { method, path, body, timeoutMs = managerLimits.requestMs, answerBytes = managerLimits.answerBytes } = sent;
   const length = body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) };
   const outgoing = request({ agent, method, path, headers: { host, ...sent.headers, ...length } });
-  const { promise, resolve, reject } = withResolvers();
+  const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
   const fail = (error: unknown): void => {
     reject(error);
     outgoing.destroy();
@@ -129,14 +129,4 @@ async function readAnswer(response: IncomingMessage, bytesMax: number, what: str
     cookies: (response.headers["set-cookie"] ?? []).map((cookie) => cookie.replace(/;.*/, "")),
     text: Buffer.concat(chunks).toString("utf8"),
   };
-}
-
-/** Like `Promise.withResolvers`, which needs Node 22. */
-function withResolvers() {
-  let resolve: (answer: HttpAnswer) => void = () => undefined;
-  let reject: (error: unknown) => void = () => undefined;
-  const promise = new Promise<HttpAnswer>((onAnswer, onError) => {
-    [resolve, reject] = [onAnswer, onError];
-  });
-  return { promise, resolve, reject };
 }

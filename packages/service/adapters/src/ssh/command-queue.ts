@@ -1,7 +1,6 @@
 /** Gives commands to the shells of one ssh connection, in the order of their arrival. A shell with a stuck command is not reused. */
 import { TrunklineError } from "@trunkline/model";
-import { deferred, unlessAborted } from "@trunkline/ports";
-import type { Deferred } from "@trunkline/ports";
+import { unlessAborted } from "@trunkline/ports";
 import { adapterLimits } from "../limits.ts";
 import type { LineListener, ShellOptions, ShellResult } from "../shell/host-shell.ts";
 import { systemClock } from "../system/system-clock.ts";
@@ -25,7 +24,7 @@ interface Started {
   readonly result: Promise<ShellResult>;
 }
 
-interface Waiting extends Deferred<Started> {
+interface Waiting extends PromiseWithResolvers<Started> {
   readonly run: (shell: RemoteShell) => Promise<ShellResult>;
   callers: number;
 }
@@ -50,7 +49,7 @@ export class CommandQueue {
     if (parallel !== undefined) return this.#started(parallel.run(command, before, needsFirstLineOnly));
     const key = onlyReads === true ? JSON.stringify([before, command, input]) : Symbol("command");
     const waiting = this.#waiting.get(key) ?? {
-      ...deferred<Started>(),
+      ...Promise.withResolvers<Started>(),
       run: async (shell) => await shell.run(command, before, input),
       callers: 0,
     };

@@ -6,7 +6,7 @@
  * to a pipe is atomic (POSIX, PIPE_BUF).
  */
 import { shellWord } from "@trunkline/model";
-import { deferred, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
 import type { LineListener, ShellResult } from "../shell/host-shell.ts";
 import type { RemoteShell } from "./remote-shell.ts";
 
@@ -35,7 +35,7 @@ export class ParallelShell {
   async run(command: readonly string[], before: readonly string[], needsFirstLineOnly = false): Promise<ShellResult> {
     // A command that is killed together with its shell reports no status.
     const result = { status: 255, stdout: "", stderr: "" };
-    const { promise, resolve, reject } = deferred<ShellResult>();
+    const { promise, resolve, reject } = Promise.withResolvers<ShellResult>();
     const take = (kind: string, text: string): void => {
       if (kind === "status") result.status = Number(text);
       if (kind === "end") resolve(result);
@@ -59,7 +59,7 @@ export class ParallelShell {
     onLine: LineListener,
     signal: AbortSignal,
   ): Promise<void> {
-    const { promise, resolve, reject } = deferred<undefined>();
+    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
     let reader: number | undefined;
     const stop = (): void => {
       if (reader !== undefined) this.#send(`kill ${reader} 2>/dev/null`);

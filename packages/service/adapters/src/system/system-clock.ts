@@ -22,10 +22,7 @@ export const systemClock: Clock = {
       else signal.addEventListener("abort", onAbort, { once: true });
     });
   },
-  /**
-   * Replaces AbortSignal.timeout, which can be garbage-collected when combined by AbortSignal.any and then never fires
-   * (observed on Node 20.20). Here the timer keeps the signal alive.
-   */
+  /** Users read the reason, and that of `AbortSignal.timeout` speaks of an aborted operation. */
   deadline: (ms) => {
     const controller = new AbortController();
     setTimeout(() => {

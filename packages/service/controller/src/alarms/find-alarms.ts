@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, grouped, isDrillVm, listText, noFindings, ratioText } from "@trunkline/model";
+import { commandLine, isDrillVm, listText, noFindings, ratioText } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -382,7 +382,7 @@ function failedHost(
 }
 
 const placesText = (restarts: readonly VmRestart[]): string =>
-  [...grouped(restarts, ({ target }) => target)]
+  [...Map.groupBy(restarts, ({ target }) => target)]
     .map(([target, own]) => `${listText(own.map(({ name }) => name))} on ${target}`)
     .join("; ");
 
@@ -515,7 +515,7 @@ function restartedWithoutHost(
   const moved = restarts.filter(
     ({ phase, from, target }) => phase === "running" && target !== from && !explained.has(from),
   );
-  return [...grouped(moved, ({ from }) => from)].map(([host, own]) => ({
+  return [...Map.groupBy(moved, ({ from }) => from)].map(([host, own]) => ({
     ...warning("vm-restarted", host),
     title: `${vmsText(own.length)} of the failed host ${host} restarted on other hosts`,
     why: placesText(own),

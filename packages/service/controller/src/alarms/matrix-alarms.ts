@@ -1,7 +1,7 @@
 /** Alarms about hosts that lack a network, or that would block VMs for another reason. */
 import { missingNetworks, missingText } from "@trunkline/fabric";
 import { migrationNetworkId } from "@trunkline/migration";
-import { grouped, listText } from "@trunkline/model";
+import { listText } from "@trunkline/model";
 import type { HostName, NetworkMatrix } from "@trunkline/model";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
@@ -24,7 +24,7 @@ export function matrixAlarms(matrix: NetworkMatrix | undefined, others: readonly
   // The alarms of a manager report the gaps of its nodes, together with the rules that keep HA away from them.
   const own = matrix && { ...matrix, networks: matrix.networks.filter(({ manager }) => manager === undefined) };
   const gaps = missingNetworks(own).filter((gap) => !isReported(gap));
-  const missing = [...grouped(gaps, ({ host }) => host)].flatMap(([host, all]) =>
+  const missing = [...Map.groupBy(gaps, ({ host }) => host)].flatMap(([host, all]) =>
     (all.length > limits.alarmsOfHost ? [all] : all.map((gap) => [gap])).flatMap((some) => gapAlarm(host, some)),
   );
   const notReady = (matrix?.readiness ?? []).flatMap(({ host, checks }) => {

@@ -1,5 +1,4 @@
 /** Measures how long the disk requests of VMs take on each host. */
-import { grouped } from "@trunkline/model";
 import type { HostName, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
@@ -50,7 +49,7 @@ export class DiskWaitWatch {
     const readings = new Map<HostName, HostReading>();
     try {
       const running = vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen);
-      for (const [host, own] of grouped(running, (vm) => vm.host)) {
+      for (const [host, own] of Map.groupBy(running, (vm) => vm.host)) {
         const ids = own.map(({ id }) => id).toSorted();
         readings.set(host, await this.#read(host, ids.slice(0, limits.vmsPerHost), signal));
       }

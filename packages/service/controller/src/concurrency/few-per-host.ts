@@ -1,4 +1,3 @@
-import { grouped } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 
 /** libvirt serves five calls of a connection at a time. With a long queue, the calls at its end would time out. */
@@ -10,7 +9,7 @@ export async function fewPerHost<Item>(
   hostOf: (item: Item) => HostName,
   work: (item: Item) => Promise<void>,
 ): Promise<void> {
-  const workers = [...grouped(items, hostOf).values()].flatMap((own) => {
+  const workers = [...Map.groupBy(items, hostOf).values()].flatMap((own) => {
     const queue = own.values();
     return own.slice(0, itemsAtOnce).map(async () => {
       for (const item of queue) await work(item);

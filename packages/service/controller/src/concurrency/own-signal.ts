@@ -1,10 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { controllerLimits } from "../limits.ts";
 
-/**
- * Runs work with a signal of its own that follows the given one. Node 20 keeps a reference for each `AbortSignal.any` as
- * long as its sources live, so frequent polls must not combine the signal of the whole controller.
- */
+/** Runs work with a signal of its own that follows the given one, and allows a listener for each concurrent question. */
 export async function withOwnSignal(signal: AbortSignal, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   signal.throwIfAborted();
   const own = new AbortController();

@@ -1,7 +1,7 @@
 /**
  * Stores the definitions of VMs and the identity of their disks, so that other hosts can start the VMs after a failure.
  */
-import { TrunklineError, grouped, messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf } from "@trunkline/model";
 import type {
   CarriedDescriptions,
   HostName,
@@ -274,7 +274,7 @@ export class DefinitionBackup {
     );
     const areAllUp = hosts.every(({ name }) => up.has(name));
     const copies = copiesIn(vms);
-    const stopped = grouped(
+    const stopped = Map.groupBy(
       vms.filter(({ power }) => power === "shutoff"),
       ({ id }) => id,
     );

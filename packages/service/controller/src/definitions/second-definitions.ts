@@ -2,7 +2,6 @@
  * Finds VMs that are defined on a second host, for example after `virsh migrate --persistent`. Such a definition
  * becomes outdated, and with autostart its host would start the VM a second time.
  */
-import { grouped } from "@trunkline/model";
 import type { HostName, SecondDefinition, Snapshot, VmDisk, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { compareBackings } from "../facts/disks/disk-compare.ts";
@@ -66,7 +65,7 @@ export class SecondDefinitions {
   ): Promise<void> {
     const up = new Set(hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
     const next = new Map<string, Found>();
-    for (const [id, copies] of grouped(vms, (vm) => vm.id)) {
+    for (const [id, copies] of Map.groupBy(vms, (vm) => vm.id)) {
       if (copies.length < 2) continue;
       const place = (copies.find(({ power }) => power !== "shutoff") ?? copies.find(({ host }) => host === homeOf(id)))
         ?.host;

@@ -2,7 +2,6 @@
  * Knows the VMs that a full or failed disk has paused, until they run or stop. libvirt forgets the reason of a pause in a
  * migration, so the reason is stored.
  */
-import { grouped } from "@trunkline/model";
 import type { DiskPause, HostDiskPauses, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
@@ -66,7 +65,7 @@ export class DiskPauses {
     const asked = { vms: paused.map(({ id, host }) => `${id} ${host}`).join(), atMs: clock.nowMs() };
     if (asked.vms === this.#asked.vms && asked.atMs - this.#asked.atMs < limits.diskErrorsMs) return [];
     this.#asked = asked;
-    const byHost = grouped(paused, ({ host }) => host);
+    const byHost = Map.groupBy(paused, ({ host }) => host);
     const found = new Map<HostName, readonly Pause[]>();
     const ask = async (host: HostName, own: AbortSignal): Promise<void> => {
       const bounded = AbortSignal.any([own, clock.deadline(sharedLimits.questionMs)]);
@@ -90,7 +89,7 @@ export class DiskPauses {
     const written = { pauses: JSON.stringify(pauses), atMs: this.#world.clock.nowMs() };
     if (written.pauses === this.#written.pauses && written.atMs - this.#written.atMs < limits.diskErrorsMs) return;
     this.#written = written;
-    const byHost = grouped(pauses, ({ host }) => host);
+    const byHost = Map.groupBy(pauses, ({ host }) => host);
     for (const [host, own] of byHost) {
       const record = { host, pauses: own.map(({ vm, vmName, target, reason }) => ({ vm, vmName, target, reason })) };
       if (JSON.stringify(record) !== JSON.stringify(this.#stored.get(host))) await this.#stored.put(record);

@@ -2,7 +2,6 @@
  * Finds VMs whose storage does not answer. libvirt reports such VMs as running, and asking their QEMU would freeze them.
  * So a separate process on each host reads one image of each storage.
  */
-import { grouped } from "@trunkline/model";
 import type { DiskBacking, HostName, Snapshot, VmDisk, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { storageAnswers, storageOf } from "../facts/disks/stalled-storage.ts";
@@ -52,7 +51,7 @@ export class StallWatch {
       );
     const storages = new Map(disks.toReversed().map((disk) => [disk.key, disk]));
     const tests = new Map<string, LastTest>();
-    const testers = [...grouped([...storages.values()], ({ host }) => host).values()].flatMap((own) => {
+    const testers = [...Map.groupBy([...storages.values()], ({ host }) => host).values()].flatMap((own) => {
       const waiting = own.values();
       return own.slice(0, limits.testsPerHost).map(async () => {
         for (const storage of waiting) tests.set(storage.key, await this.#test(storage, signal));

@@ -1,6 +1,5 @@
 /** Combines the readings of all hosts into a list of storage pools and a list of disks. Pure. */
 import { basename, dirname } from "node:path";
-import { grouped } from "@trunkline/model";
 import type {
   DiskBacking,
   DiskUse,
@@ -40,7 +39,7 @@ export interface ViewedPool extends StoragePool {
 
 export function viewStorage({ pools: read, disks, proofs, histories, nowMs, runsOn }: StorageReadings): StorageView {
   const pools = withProofs(read, proofs);
-  const folders = [...grouped(pools, ({ folder, name }) => JSON.stringify([folder, name])).values()];
+  const folders = [...Map.groupBy(pools, ({ folder, name }) => JSON.stringify([folder, name])).values()];
   const idOf = new Map(
     folders.flatMap((same) => {
       const id = poolId(same);
@@ -48,11 +47,11 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs, runs
     }),
   );
   // During a migration, both hosts report the VM with the same images.
-  const copies = grouped(imagesIn(pools, disks), ({ vm, disk, image }) => `${vm} ${disk.target} ${image}`);
+  const copies = Map.groupBy(imagesIn(pools, disks), ({ vm, disk, image }) => `${vm} ${disk.target} ${image}`);
   const images = [...copies.values()].flatMap(
     (same) => same.find(({ vm, host }) => runsOn?.get(vm) === host) ?? same.slice(0, 1),
   );
-  const byImage = grouped(images, ({ image }) => image);
+  const byImage = Map.groupBy(images, ({ image }) => image);
   const uses = images.map(({ vm, vmName, host, disk, image, pool, counts }): DiskUse => ({
     vm,
     vmName,
@@ -69,18 +68,18 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs, runs
       .filter((other) => other.vm !== vm)
       .map((other) => ({ vm: other.vm, vmName: other.vmName, host: other.host })),
   }));
-  const bySpace = grouped(folders, ([first]) => first?.space ?? "");
+  const bySpace = Map.groupBy(folders, ([first]) => first?.space ?? "");
   const promised = new Map<string, number>();
   for (const [one] of byImage.values()) {
     const space = one?.pool?.space;
     if (one !== undefined && space !== undefined)
       promised.set(space, (promised.get(space) ?? 0) + stillToFill(one.disk));
   }
-  const provisioned = grouped(
+  const provisioned = Map.groupBy(
     [...byImage.values()].flatMap((same) => same.slice(0, 1)),
     ({ pool }) => pool && idOf.get(pool),
   );
-  const byPool = grouped(uses, ({ pool }) => pool);
+  const byPool = Map.groupBy(uses, ({ pool }) => pool);
   const listed = folders.flatMap((same): readonly ViewedPool[] => {
     const [first] = same.toSorted(byHost);
     if (first === undefined) return [];
@@ -124,7 +123,7 @@ const imagesIn = (pools: readonly HostPool[], disks: StorageReadings["disks"]): 
   const byPath = new Map(
     pools.flatMap((pool) => (pool.path === undefined ? [] : [[`${pool.host} ${pool.path}`, pool]])),
   );
-  const cephPools = grouped(
+  const cephPools = Map.groupBy(
     pools.filter(({ ceph }) => ceph !== undefined),
     ({ host }) => host,
   );

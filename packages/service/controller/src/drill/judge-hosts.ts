@@ -1,6 +1,6 @@
 /** Turns the results of the harmless tests into the rows of a drill. Pure. */
 import { missingNetworks, missingText } from "@trunkline/fabric";
-import { countText, grouped } from "@trunkline/model";
+import { countText } from "@trunkline/model";
 import type { CheckResult, Drill, DrillHost, DrillProof, HostName, NetworkMatrix } from "@trunkline/model";
 
 export interface CheckedMove {
@@ -13,7 +13,7 @@ const isBlock = ({ severity }: CheckResult): boolean => severity === "block";
 
 /** Adds each rule once, because several VMs and tests can meet the same fault. */
 export function withResult(row: DrillHost, proof: DrillProof | undefined, found: readonly CheckResult[]): DrillHost {
-  const all = grouped(
+  const all = Map.groupBy(
     [...row.findings, ...found],
     ({ rule, severity, fix, message }) => `${rule} ${severity} ${fix ?? message}`,
   );
@@ -55,7 +55,7 @@ export function withMatrix(row: DrillHost, matrix: NetworkMatrix | undefined): D
 
 /** Returns the blocks that a VM meets on each of at least two targets. They lie with the VM, like a local disk. */
 export function tiesOf(moves: readonly CheckedMove[]): readonly CheckResult[] {
-  return [...grouped(moves, ({ vm }) => vm)].flatMap(([vm, [first, ...others]]) =>
+  return [...Map.groupBy(moves, ({ vm }) => vm)].flatMap(([vm, [first, ...others]]) =>
     (others.length === 0 ? [] : (first?.checks ?? []))
       .filter(
         (block) =>
@@ -72,7 +72,7 @@ export function withVms(row: DrillHost, moves: readonly CheckedMove[], ties: rea
       .filter((check) => isBlock(check) && !ties.some(({ subject, rule }) => subject === vm && rule === check.rule))
       .map((check) => ({ ...check, message: `${vm} cannot migrate to ${row.host}: ${check.message}` })),
   );
-  const oneOfEachRule = [...grouped(blocks, ({ rule }) => rule).values()].flatMap((same) => same.slice(0, 1));
+  const oneOfEachRule = [...Map.groupBy(blocks, ({ rule }) => rule).values()].flatMap((same) => same.slice(0, 1));
   return withResult(row, own.some(({ checks }) => !checks.some(isBlock)) ? "vms" : undefined, oneOfEachRule);
 }
 

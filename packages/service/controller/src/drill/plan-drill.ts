@@ -1,6 +1,5 @@
 /** Chooses the hosts of a drill, its guest, and the VMs whose migrations are checked. Pure. */
 import type { PlacedVm } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import type { Drill, DrillGuest, HostObservation } from "@trunkline/model";
 import type { EmulatorOffer } from "@trunkline/ports";
 import { folderOf } from "../facts/disks/identify-files.ts";
@@ -29,7 +28,7 @@ export function guestFor(
   const versioned = offers.flatMap(({ machines }) =>
     [...new Set(machines)].filter((name) => /^pc-(?:q35|i440fx)-[\w.]+$/.test(name)),
   );
-  const [best] = [...grouped(versioned, (name) => name)].toSorted(
+  const [best] = [...Map.groupBy(versioned, (name) => name)].toSorted(
     ([one, ofOne], [other, ofOther]) =>
       ofOther.length - ofOne.length || other.localeCompare(one, "en", { numeric: true }),
   );
@@ -46,7 +45,7 @@ export function sampleOf(vms: readonly PlacedVm[]): readonly PlacedVm[] {
   const foldersOf = ({ vm }: PlacedVm): string =>
     vm.disks.map(({ backing }) => (backing.kind === "file" ? folderOf(backing.path) : backing.kind)).join();
   const firstOf = (keyOf: (vm: PlacedVm) => string): readonly PlacedVm[] =>
-    [...grouped(vms, keyOf).values()].flatMap((same) => same.slice(0, 1));
+    [...Map.groupBy(vms, keyOf).values()].flatMap((same) => same.slice(0, 1));
   const kinds = [...firstOf(foldersOf), ...firstOf(({ vm, host }) => `${host} ${vm.guestCpu?.mode}`)];
   return [...new Set(kinds)].slice(0, limits.checkedVms);
 }

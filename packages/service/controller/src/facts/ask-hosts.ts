@@ -2,7 +2,6 @@
  * Queries hosts about their VMs, a few hosts in parallel, so that a slow host does not delay the others. A pause after each host, longer than its answer took,
  * leaves time for normal polling.
  */
-import { grouped } from "@trunkline/model";
 import type { HostName, VmId, VmObservation } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { factLimits } from "./limits.ts";
@@ -13,7 +12,7 @@ export async function askHosts<Vm extends { readonly host: HostName }>(
   ask: (host: HostName, vms: readonly Vm[]) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
-  const waiting = [...grouped(vms, ({ host }) => host)];
+  const waiting = [...Map.groupBy(vms, ({ host }) => host)];
   const askNext = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const beganMs = clock.nowMs();

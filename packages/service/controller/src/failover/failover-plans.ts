@@ -4,7 +4,7 @@
  * These use the stored definitions, and repeat a check only when its definition or a fact of its target changes.
  */
 import { otherManager } from "@trunkline/migration";
-import { grouped, isBlocked, isNamed, listText, messageOf, remembered } from "@trunkline/model";
+import { isBlocked, isNamed, listText, messageOf, remembered } from "@trunkline/model";
 import type {
   CheckResult,
   FailoverPlan,
@@ -407,7 +407,7 @@ const stoppedVms = new WeakMap<Snapshot["vms"], ReadonlyMap<HostName, string>>()
 function stoppedVmsOf({ vms }: Snapshot): ReadonlyMap<HostName, string> {
   const known = stoppedVms.get(vms);
   if (known !== undefined) return known;
-  const byHost = grouped(
+  const byHost = Map.groupBy(
     vms.filter(({ power }) => power === "shutoff"),
     ({ host }) => host,
   );

@@ -7,7 +7,6 @@
  * - The restarts are stored before the new boot, so a crash in between loses none.
  */
 import { otherManager } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import type { HostBoot, HostName, LastSeenVm } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
@@ -53,7 +52,7 @@ export class HostBoots {
    */
   async load(): Promise<void> {
     const { store, intents, world } = this.#options;
-    const definitions = grouped(await store.definitions.list(), ({ host }) => host);
+    const definitions = Map.groupBy(await store.definitions.list(), ({ host }) => host);
     for (const { name: host } of world.inventory.hosts) {
       const [newest] = (definitions.get(host) ?? []).toSorted((one, other) => (one.readAt < other.readAt ? 1 : -1));
       if (newest === undefined || intents.boots.get(host) !== undefined) continue;

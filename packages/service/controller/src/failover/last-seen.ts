@@ -1,5 +1,5 @@
 /** Determines where each VM was last observed, whether it ran, and why it has stopped. Pure. */
-import { grouped, vmSummaryOf } from "@trunkline/model";
+import { vmSummaryOf } from "@trunkline/model";
 import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { afterStop, isStartingUp, msBetween, ran, stopLimits, stoppedBy } from "./stops.ts";
 import type { HeardEnd } from "./stops.ts";
@@ -106,7 +106,7 @@ export function withoutEarlierHosts(records: readonly LastSeenVm[], { hosts, vms
 export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }: Snapshot): readonly LastSeenVm[] {
   const isPaused = ({ power, reason }: VmObservation): boolean => power === "paused" && reason === "user";
   if (!vms.some(isPaused) && records.every(({ secondCopy }) => secondCopy === undefined)) return [];
-  const observed = grouped(
+  const observed = Map.groupBy(
     vms.filter(({ isLastSeen }) => !isLastSeen),
     ({ id }) => id,
   );

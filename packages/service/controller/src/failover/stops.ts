@@ -4,7 +4,6 @@
  * A host that shuts down first shuts its guests down, which looks like their own decision. So an orderly stop counts as
  * planned only after the host has stayed up for a while. Otherwise the stop belongs to the failure of the host.
  */
-import { grouped } from "@trunkline/model";
 import type { HostName, HostObservation, LastSeenVm, PowerReason, VmId, VmStop, VmSummary } from "@trunkline/model";
 
 export const stopLimits = {
@@ -92,7 +91,7 @@ export function settledStops({
 }: StopFacts): readonly LastSeenVm[] {
   const isOpen = (vm: LastSeenVm): boolean => isOrderly(vm) || vm.stopRequestedAt !== undefined || ends.has(vm.id);
   if (!records.some(isOpen)) return [];
-  const byHost = grouped(records, ({ host }) => host);
+  const byHost = Map.groupBy(records, ({ host }) => host);
   return hosts.flatMap((host) => {
     const own = byHost.get(host.name) ?? [];
     const { observedAt } = host;

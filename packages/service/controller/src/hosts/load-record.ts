@@ -1,4 +1,3 @@
-import { grouped } from "@trunkline/model";
 import type {
   HostName,
   HostObservation,
@@ -96,7 +95,7 @@ export class LoadRecord {
       ]),
     );
     this.vms.add({ takenAt, vms });
-    const byHost = grouped(vms, ({ host }) => host);
+    const byHost = Map.groupBy(vms, ({ host }) => host);
     for (const host of hosts) {
       const samples = this.#samples.get(host.name) ?? [];
       samples.push(hostSampleOf(takenAt, host, byHost.get(host.name) ?? []));

@@ -1,6 +1,6 @@
 /** Finds the running VMs that share a network which ends at their host. A rule keeps each such group together. */
 import { lacksUplink, unknown, known } from "@trunkline/migration";
-import { grouped, holdsMemory } from "@trunkline/model";
+import { holdsMemory } from "@trunkline/model";
 import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { HostLink } from "@trunkline/ports";
 import { privateNetworkRule } from "@trunkline/scheduler";
@@ -60,7 +60,7 @@ export class PrivateNetworks {
         // The reading of a target may be older than the arrival of a VM.
         const kept = maintenance === "no" ? [] : (this.#hosts.get(name) ?? []).filter(isOfHost);
         const found = rulesOf(name, vms, linksOf).filter(isOfHost);
-        const rules = grouped([...kept, ...found], (rule) => rule.name).values();
+        const rules = Map.groupBy([...kept, ...found], (rule) => rule.name).values();
         return [
           name,
           [...rules].flatMap((same) => same.toSorted((one, other) => other.vms.length - one.vms.length)[0] ?? []),
@@ -74,7 +74,7 @@ export class PrivateNetworks {
   /** Returns the VMs of each host, with those that have left it while others are still to follow. */
   #candidates({ hosts, vms }: Snapshot): ReadonlyMap<HostName, readonly VmObservation[]> {
     const active = vms.filter(holdsMemory);
-    const ofHost = grouped(active, ({ host }) => host);
+    const ofHost = Map.groupBy(active, ({ host }) => host);
     return new Map(
       hosts.map(({ name, maintenance }) => {
         const own = ofHost.get(name) ?? [];
@@ -92,8 +92,8 @@ function rulesOf(
   linksOf: (host: HostName) => readonly HostLink[],
 ): readonly Rule[] {
   if (vms.length < 2) return [];
-  const members = [...grouped(vms, (vm) => vm.host)].flatMap(([on, own]) => membersOn(on, linksOf(on), own));
-  return [...grouped(members, ({ bridge }) => bridge)].flatMap(([bridge, same]) =>
+  const members = [...Map.groupBy(vms, (vm) => vm.host)].flatMap(([on, own]) => membersOn(on, linksOf(on), own));
+  return [...Map.groupBy(members, ({ bridge }) => bridge)].flatMap(([bridge, same]) =>
     same.length < 2
       ? []
       : privateNetworkRule(
@@ -110,7 +110,7 @@ function membersOn(
   links: readonly HostLink[],
   vms: readonly VmObservation[],
 ): readonly { readonly bridge: string; readonly vm: VmObservation }[] {
-  const taps = grouped(
+  const taps = Map.groupBy(
     links.filter(({ kind }) => kind === "tun"),
     ({ master }) => master,
   );

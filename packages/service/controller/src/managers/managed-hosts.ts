@@ -3,7 +3,7 @@
  *
  * A silent manager changes no host's state. Its hosts get `manager.silentSince`, and its VMs count as last seen.
  */
-import { defined, grouped, managerProductNames, holdsMemory } from "@trunkline/model";
+import { defined, managerProductNames, holdsMemory } from "@trunkline/model";
 import type {
   HostFigures,
   HostHold,
@@ -36,7 +36,7 @@ export function managedHosts({ added, reading, silence }: Cluster): readonly Hos
       vms: [],
       baseline: undefined,
     }));
-  const vmsOn = grouped(reading.vms, ({ host }) => host);
+  const vmsOn = Map.groupBy(reading.vms, ({ host }) => host);
   return reading.hosts.map((host) => {
     const guests = vmsOn.get(host.name) ?? [];
     const own = guests.filter(({ isContainer }) => isContainer !== true);

@@ -3,7 +3,7 @@ import { indexFabric, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric, Finding } from "@trunkline/fabric";
 import { checkManagedNetwork, checkManagedNics } from "@trunkline/migration";
 import type { CheckedCluster, NodeTests } from "@trunkline/migration";
-import { countText, grouped, propertiesOf } from "@trunkline/model";
+import { countText, propertiesOf } from "@trunkline/model";
 import type { Alarm, CheckResult, HostName, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
 import { preventions } from "./prevention.ts";
 
@@ -168,7 +168,7 @@ function riskAlarms(cluster: CheckedCluster, vms: readonly ManagedVm[]): readonl
       nics.map(({ network, tag, trunks, isConnected, unknown }) => [network, tag, trunks, isConnected, unknown]),
       index.endpoint(name)?.nics.map(({ segment }) => segment),
     ]);
-  const kinds = [...grouped(vms, kindOf).values()];
+  const kinds = [...Map.groupBy(vms, kindOf).values()];
   // After a failure, HA also uses the nodes that a rule does not prefer.
   const rules = reading.rules
     .filter(({ level, isEnabled, preference }) => level === "must" && isEnabled && preference?.isStrict !== false)

@@ -3,7 +3,7 @@
  * Trunkline. No rule contradicts another one, and none moves a guest. Pure.
  */
 import { companionsOf } from "@trunkline/migration";
-import { append, commandLine, countText, grouped, listText, printable } from "@trunkline/model";
+import { append, commandLine, countText, listText, printable } from "@trunkline/model";
 import type { HostName, ManagedRule, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
 import { RuleIndex } from "@trunkline/scheduler";
 
@@ -35,7 +35,7 @@ export function preventions(
   });
   const contradictions = contradictionsOf(reading, bans);
   const judged = bans.map((ban) => ({ ...ban, obstacle: obstacleTo(reading, ban) ?? contradictions.get(nameOf(ban)) }));
-  return [...grouped(judged, ({ hosts, obstacle }) => `${hosts.join()} ${obstacle}`).values()].map((alike) => {
+  return [...Map.groupBy(judged, ({ hosts, obstacle }) => `${hosts.join()} ${obstacle}`).values()].map((alike) => {
     const { hosts = [], obstacle } = alike[0] ?? {};
     const vms = alike.slice(0, limits.guests).flatMap((ban) => ban.vms);
     const names = vms.length > 3 ? countText(vms.length, "guest") : listText(vms.map(({ name }) => name));

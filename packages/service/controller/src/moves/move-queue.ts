@@ -16,7 +16,7 @@ import { budgetPaths } from "@trunkline/fabric";
 import { CopyCurve, initialState, isOver } from "@trunkline/migration";
 import type { PathFinder } from "@trunkline/fabric";
 import { TrunklineError, countText, holdsMemory, messageOf, networkOf, taskId } from "@trunkline/model";
-import { deferred, refuseReadOnly } from "@trunkline/ports";
+import { refuseReadOnly } from "@trunkline/ports";
 import { admit, isQuietVm } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
@@ -431,7 +431,7 @@ export class MoveQueue {
       return running.predicted?.totalMs;
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
-    const [success, ended] = [deferred<boolean>(), deferred<undefined>()];
+    const [success, ended] = [Promise.withResolvers<boolean>(), Promise.withResolvers<undefined>()];
     const phase: typeof events.phase = (name, state) => {
       running.isQueued &&= state.phase === "queued";
       events.phase(name, state);

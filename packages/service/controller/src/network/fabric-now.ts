@@ -4,7 +4,7 @@
  * Data from a switch takes precedence for its ports. Everything that cannot be queried comes from the document, such as
  * sites and gateways. Without a document, the inventory's hosts, switches and links form the fabric.
  */
-import { defined, grouped } from "@trunkline/model";
+import { defined } from "@trunkline/model";
 import { emptyFabric, endName, indexFabric, isSamePortVlans, linkId, withManagedCluster } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
 import { withConnectedNics } from "@trunkline/migration";
@@ -157,7 +157,7 @@ function withHosts(
   { hosts, reading }: FabricParts,
 ): readonly Device[] {
   if (hosts === undefined || hosts.size === 0) return devices;
-  const ends = grouped(
+  const ends = Map.groupBy(
     links.flatMap(({ a, b }) => [a, b]),
     ({ device }) => device,
   );

@@ -10,7 +10,7 @@ import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import { hasTrafficRoutes } from "@trunkline/scheduler";
 import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
-import { countText, durationText, grouped, isInStandby, messageOf, notChecked, TrunklineError } from "@trunkline/model";
+import { countText, durationText, isInStandby, messageOf, notChecked, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type {
@@ -226,7 +226,7 @@ function managedGaps(world: InformedWorld, fabric: Fabric): readonly (readonly [
     );
     const all = reading === undefined ? [] : withManagedCluster(fabric, reading).unknownNics;
     const nics = all.filter(({ name }) => !inMatrix.has(name));
-    const reasons = [...grouped(nics, ({ why }) => why)].map(([why, alike]) => {
+    const reasons = [...Map.groupBy(nics, ({ why }) => why)].map(([why, alike]) => {
       const more = alike.length === 1 ? "" : ` and ${countText(alike.length - 1, "more NIC")}`;
       return [`${alike[0]?.name ?? ""}${more}`, why] as const;
     });

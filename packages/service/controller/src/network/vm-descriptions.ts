@@ -1,6 +1,6 @@
 /** Reads the NICs of all running and paused VMs for the fabric. Each call refreshes only some VMs of a large host. */
 import type { PlacedVm } from "@trunkline/migration";
-import { grouped, messageOf } from "@trunkline/model";
+import { messageOf } from "@trunkline/model";
 import type { VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
@@ -60,7 +60,7 @@ export class VmDescriptions {
     this.#cached = cached;
     const silent = new Map<string, string>();
     await Promise.all(
-      [...grouped(active, ({ host }) => host)].map(async ([host, vms]) => {
+      [...Map.groupBy(active, ({ host }) => host)].map(async ([host, vms]) => {
         const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
         const ageOf = ({ id }: SeenVm): number => cached.get(id)?.readAtMs ?? 0;
         const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));

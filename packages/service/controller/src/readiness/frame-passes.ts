@@ -1,7 +1,6 @@
 /** Lets all hosts exchange the test frames of all networks at once, and repeats this for the networks that stay open. */
 import { hostGroups } from "@trunkline/migration";
 import type { HostGroups, NetworkMember, TestPass } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { LabelledFrames } from "@trunkline/ports";
 import { captureAt, whileSending } from "../facts/network/exchange-frames.ts";
@@ -94,7 +93,7 @@ async function exchange(
   const ends = open.flatMap(({ members, labels }) =>
     members.map((member) => ({ ...member, label: labels.get(member.host) })),
   );
-  const byHost = [...grouped(ends, ({ host }) => host)];
+  const byHost = [...Map.groupBy(ends, ({ host }) => host)];
   const frames = new Map(
     byHost.flatMap(([host, own]) => {
       const sent = own.flatMap(({ frame, label }) => (label === undefined ? [] : [{ ...frame, label }]));

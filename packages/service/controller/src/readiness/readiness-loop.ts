@@ -1,7 +1,7 @@
 /** Tests all hosts when a host or a network is new, after a boot or a wake-up, at an interval, and on request. */
 import { networksOfNic, nodeNetworks } from "@trunkline/migration";
 import type { NetworkUser, PlacedVm } from "@trunkline/migration";
-import { grouped, holdsMemory, messageOf } from "@trunkline/model";
+import { holdsMemory, messageOf } from "@trunkline/model";
 import type { HostName, Snapshot } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import type { ServiceLog, Store } from "@trunkline/ports";
@@ -107,7 +107,7 @@ export class ReadinessLoop {
         ...testedClusters(world).map(async (cluster) => await testNodes(world, cluster, signal)),
       ]);
     } finally {
-      world.knowledge.testedPlaces = grouped([...vms, ...guests], ({ vm }) => vm.id);
+      world.knowledge.testedPlaces = Map.groupBy([...vms, ...guests], ({ vm }) => vm.id);
       for (const node of this.#nodes()) this.#last.subjects.add(node);
     }
     this.#last.hasChanged = version !== world.knowledge.readinessVersion;

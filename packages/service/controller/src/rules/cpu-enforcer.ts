@@ -2,7 +2,7 @@
  * Applies the CPU shares and limits of resource pools to the running VMs. A migration takes the values along. A VM that
  * starts gets them in the next round.
  */
-import { grouped, messageOf } from "@trunkline/model";
+import { messageOf } from "@trunkline/model";
 import type { CpuControl, HostName, ResourcePool, Snapshot, VmCpuControl, VmId, VmObservation } from "@trunkline/model";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import type { HypervisorEvent, ServiceLog, World } from "@trunkline/ports";
@@ -102,12 +102,12 @@ export class CpuEnforcer {
       .map((vm): Change => ({ vm, control: wanted.get(vm.id) ?? null }))
       .filter((change) => !change.vm.isLastSeen && this.#isDue(change, nowMs) && !isMigrating(change.vm.id));
     // Lower limits come first, so that a pool does not exceed its limit in between.
-    const byDirection = grouped(
+    const byDirection = Map.groupBy(
       changes,
       ({ vm, control }) => threadsOf(control) > threadsOf(this.#attempts.get(vm.id)?.control ?? null),
     );
     for (const isRaise of [false, true]) {
-      const byHost = grouped(byDirection.get(isRaise) ?? [], ({ vm }) => vm.host);
+      const byHost = Map.groupBy(byDirection.get(isRaise) ?? [], ({ vm }) => vm.host);
       await Promise.all([...byHost.values()].map(async (ofHost) => await this.#applyAll(ofHost, signal)));
     }
   }

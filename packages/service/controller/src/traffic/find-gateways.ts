@@ -1,7 +1,6 @@
 /** Finds gateways in the samples of all NICs, and the devices at which MAC addresses are attached. Pure. */
 import { endName } from "@trunkline/fabric";
 import type { FabricEnd, FabricIndex } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { FoundGateway } from "@trunkline/model";
 import type { RouterHello } from "@trunkline/ports";
 import type { UsedRouter } from "./identify-peers.ts";
@@ -22,12 +21,12 @@ export interface RouterSigns {
  * without such frames, only with a virtual MAC address, and not from a guest.
  */
 export function gatewaysIn(nics: readonly RouterSigns[]): readonly Omit<FoundGateway, "devices">[] {
-  return [...grouped(nics, ({ vlan }) => vlan)].flatMap(([vlan, own]) => {
-    const hellos = grouped(
+  return [...Map.groupBy(nics, ({ vlan }) => vlan)].flatMap(([vlan, own]) => {
+    const hellos = Map.groupBy(
       own.flatMap((nic) => nic.hellos),
       ({ mac }) => mac,
     );
-    const used = grouped(
+    const used = Map.groupBy(
       own.flatMap(({ routers }) => routers),
       ({ mac }) => mac,
     );

@@ -1,6 +1,5 @@
 /** Decides who is behind the addresses in the sample of a NIC. Pure. */
 import { addedRates, noRates } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { PeerIdentity } from "@trunkline/model";
 import type { SampledFlow } from "@trunkline/ports";
 import { peerKey, totalBps } from "./history.ts";
@@ -61,7 +60,7 @@ export function routersOf(flows: readonly SampledFlow[], directory: Directory): 
   // A server with many small clients has only sums. Its largest one is the answer to the routed requests.
   const answers = remote.has("") ? sent.find(({ peerAddress }) => peerAddress === "") : undefined;
   const routed = sent.filter((flow) => isRouted(flow) || (flow === answers && flow === sent[0]));
-  return [...grouped(routed, ({ peerMac }) => peerMac)].slice(0, limits.routersPerNic).map(([mac, own]) => ({
+  return [...Map.groupBy(routed, ({ peerMac }) => peerMac)].slice(0, limits.routersPerNic).map(([mac, own]) => ({
     mac,
     family: own[0]?.peerAddress.includes(":") === true ? 6 : 4,
     isAnswered: own.some(({ peerAddress }) => remote.has(peerAddress)),
@@ -106,6 +105,6 @@ export function peersInSample(nic: string, flows: readonly SampledFlow[], direct
 
 /** The largest first. */
 const summed = (peers: readonly PeerSample[]): readonly PeerSample[] =>
-  [...grouped(peers, peerKey).values()]
+  [...Map.groupBy(peers, peerKey).values()]
     .map((same) => same.reduce((sum, peer) => ({ ...sum, ...addedRates(sum, peer) })))
     .toSorted((one, other) => totalBps(other) - totalBps(one));

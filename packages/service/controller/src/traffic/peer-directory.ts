@@ -3,7 +3,7 @@
  * guest alone never decides about the traffic of another. Pure.
  */
 import { addedRates, noRates } from "@trunkline/fabric";
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import type { Rates } from "@trunkline/model";
 import type { RouterHello, SampledFlow } from "@trunkline/ports";
 import { totalBps } from "./history.ts";
@@ -31,12 +31,12 @@ export interface NicSigns {
 
 /** Returns the directory for each NIC. */
 export function peerDirectories(nics: readonly NicSigns[]): (nic: NicSigns) => Directory {
-  const byMac = grouped(nics, ({ mac }) => mac);
-  const byAddress = grouped(
+  const byMac = Map.groupBy(nics, ({ mac }) => mac);
+  const byAddress = Map.groupBy(
     nics.flatMap((nic) => nic.addresses.map((address) => ({ address, nic }))),
     ({ address }) => address,
   );
-  const routerUses = grouped(
+  const routerUses = Map.groupBy(
     nics.flatMap(({ vm, routers }) => routers.map(({ mac }) => ({ mac, vm }))),
     ({ mac }) => mac,
   );
@@ -46,8 +46,8 @@ export function peerDirectories(nics: readonly NicSigns[]): (nic: NicSigns) => D
   return (own) => {
     const flows = flowsOf(own);
     const [toMac, toAddress] = [
-      grouped(flows, ({ peerMac }) => peerMac),
-      grouped(flows, ({ peerAddress }) => peerAddress),
+      Map.groupBy(flows, ({ peerMac }) => peerMac),
+      Map.groupBy(flows, ({ peerAddress }) => peerAddress),
     ];
     const confirmsMac = (other: NicSigns): boolean =>
       other.vm === own.vm ||

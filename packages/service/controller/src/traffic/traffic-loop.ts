@@ -2,7 +2,7 @@
 import { indexFabric, peersOf } from "@trunkline/fabric";
 import type { FabricIndex, MeasuredNic } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
-import { grouped, messageOf } from "@trunkline/model";
+import { messageOf } from "@trunkline/model";
 import type {
   ClusterEvent,
   FoundGateway,
@@ -81,7 +81,7 @@ export class TrafficLoop implements TrafficPlane {
     const { world, snapshot } = this.#options;
     const { hosts, vms } = snapshot();
     const readings = this.#readings();
-    const vmsOn = grouped([...vms, ...readings.flatMap((reading) => reading.vms)], ({ host }) => host);
+    const vmsOn = Map.groupBy([...vms, ...readings.flatMap((reading) => reading.vms)], ({ host }) => host);
     this.#storedAtMs = world.clock.nowMs();
     for (const { name } of [...hosts, ...readings.flatMap((reading) => reading.hosts)])
       world.knowledge.recordTraffic(
@@ -92,7 +92,7 @@ export class TrafficLoop implements TrafficPlane {
 
   status(): TrafficStatus {
     const nowMs = this.#nowMs();
-    const hosts = [...grouped([...this.#vms().values()], ({ host }) => host)].map(([host, vms]) => {
+    const hosts = [...Map.groupBy([...this.#vms().values()], ({ host }) => host)].map(([host, vms]) => {
       const problems = vms.flatMap(({ id }) => this.#whyOff() ?? this.#table.samplingOf(id, nowMs).notMeasured ?? []);
       const explainedRatio = this.#table.explainedRatio(
         vms.map(({ id }) => id),
@@ -164,7 +164,7 @@ export class TrafficLoop implements TrafficPlane {
       .filter(({ txBps, isLastSeen, devices }) => devices !== undefined || (txBps !== null && !isLastSeen))
       .toSorted((one, other) => this.#table.attemptedAtMs(one.id) - this.#table.attemptedAtMs(other.id));
     const slots = new Slots(limits.hostsAtOnce);
-    const results = [...grouped(waiting, ({ host }) => host)].map(async ([host, vms]) => {
+    const results = [...Map.groupBy(waiting, ({ host }) => host)].map(async ([host, vms]) => {
       const own = AbortSignal.any([signal]);
       const release = await slots.take(() => world.clock.nowMs(), own);
       const sample = vms[0]?.devices === undefined ? sampleHost : sampleNode;
@@ -246,5 +246,5 @@ function nicsByMac(index: FabricIndex): NicsByMac {
       return mac === undefined || vlan === undefined ? [] : [{ mac, vlan, network, attachment }];
     }),
   );
-  return grouped(nics, ({ mac }) => mac);
+  return Map.groupBy(nics, ({ mac }) => mac);
 }

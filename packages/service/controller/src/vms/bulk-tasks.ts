@@ -12,7 +12,6 @@ import {
   afterWaking,
   assert,
   countText,
-  grouped,
   messageOf,
   moveId,
   taskId,
@@ -336,7 +335,7 @@ const uuid = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** @throws vm.unknown, vm.ambiguous. */
 function idsOf(names: readonly string[], { vms }: Snapshot): readonly VmId[] {
-  const byName = names.every((name) => uuid.test(name)) ? undefined : grouped(vms, ({ name }) => name);
+  const byName = names.every((name) => uuid.test(name)) ? undefined : Map.groupBy(vms, ({ name }) => name);
   return names.map((name) => {
     if (uuid.test(name)) return vmId(name);
     const found = [...new Set((byName?.get(name) ?? vmsNamed(vms, name)).map(({ id }) => id))];

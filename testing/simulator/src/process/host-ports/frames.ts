@@ -1,7 +1,7 @@
 /** Sends and captures frames on a simulated host. */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { grouped, remembered } from "@trunkline/model";
+import { remembered } from "@trunkline/model";
 import type { CaptureRequest, FrameCount, HostPackets } from "@trunkline/ports";
 import type { Host } from "../../host/host.ts";
 import type { SeenFrame } from "../../network/layer-two.ts";
@@ -80,7 +80,7 @@ const sumsOf = (
   seen: readonly SeenFrame[],
   keyOf: (frame: SeenFrame) => string,
 ): readonly (SeenFrame & Pick<FrameCount, "frames" | "bytes">)[] =>
-  [...grouped(seen, keyOf).values()].flatMap((alike) =>
+  [...Map.groupBy(seen, keyOf).values()].flatMap((alike) =>
     alike.slice(0, 1).map((first) => ({
       ...first,
       frames: alike.length,

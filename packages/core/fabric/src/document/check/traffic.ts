@@ -1,5 +1,4 @@
 /** Checks that host routes, services, endpoints, flows and clusters refer to existing names. */
-import { grouped } from "@trunkline/model";
 import { flowName } from "../build.ts";
 import { didYouMean } from "../nearest.ts";
 import type { DocumentPath } from "../problem.ts";
@@ -106,7 +105,7 @@ function checkGateway(scope: Scope, path: DocumentPath, nic: NicPart, inSegment:
 }
 
 const gatewaysBySegment = ({ document }: Scope): ReadonlyMap<string, readonly GatewayPart[]> =>
-  grouped(document.gateways ?? [], ({ segment }) => segment);
+  Map.groupBy(document.gateways ?? [], ({ segment }) => segment);
 
 function checkFlows(scope: Scope): void {
   const flows = scope.document.flows ?? [];

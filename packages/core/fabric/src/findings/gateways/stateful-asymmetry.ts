@@ -3,7 +3,7 @@
  * may pass a different device. If the two directions of a flow pass devices that do not synchronise sessions, no
  * session works at all.
  */
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import type { FabricIndex } from "../../fabric-index.ts";
 import { memoTable } from "../../fabric-index.ts";
 import type { Flow } from "../../fabric.ts";
@@ -100,7 +100,7 @@ function isUncertain(before: FlowPath, after: FlowPath): boolean {
 
 function byService(losses: readonly Loss[]): readonly (readonly [string, readonly Loss[]])[] {
   const inOrder = losses.toSorted((left, right) => (left.flow.name < right.flow.name ? -1 : 1));
-  return [...grouped(inOrder, ({ why }) => why.service)].toSorted(([left], [right]) => (left < right ? -1 : 1));
+  return [...Map.groupBy(inOrder, ({ why }) => why.service)].toSorted(([left], [right]) => (left < right ? -1 : 1));
 }
 
 const flowsText = (group: readonly Loss[]): string =>

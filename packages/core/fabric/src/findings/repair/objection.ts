@@ -1,4 +1,3 @@
-import { grouped } from "@trunkline/model";
 import { listText } from "../../words.ts";
 export interface Objection {
   readonly at: string;
@@ -6,7 +5,7 @@ export interface Objection {
 }
 
 export function objectionText(objections: readonly Objection[]): string {
-  return [...grouped(objections, ({ why }) => why)]
+  return [...Map.groupBy(objections, ({ why }) => why)]
     .map(([why, group]) => `check ${listText([...new Set(group.map(({ at }) => at))])}: ${why}`)
     .join("; ");
 }

@@ -1,5 +1,4 @@
 /** The peers of a VM with their paths, and rule trombone-egress for measured traffic that crosses a link and returns. */
-import { grouped } from "@trunkline/model";
 import type { TrafficPeer } from "@trunkline/model";
 import type { FabricIndex } from "../../fabric-index.ts";
 import type { Flow } from "../../fabric.ts";
@@ -157,7 +156,7 @@ export function newTrombones(index: FabricIndex, { placement, flowsOf }: MoveSit
 
 /** Groups the trombones by their link, and leaves out the groups with little traffic. */
 function notableOf(trombones: readonly Trombone[]) {
-  return [...grouped(trombones, hairpinText)].flatMap(([text, own]) => {
+  return [...Map.groupBy(trombones, hairpinText)].flatMap(([text, own]) => {
     const bps = own.reduce((sum, one) => sum + one.bps, 0);
     const largest = own.toSorted((one, other) => other.bps - one.bps);
     const [first] = largest;

@@ -1,5 +1,5 @@
 /** SELinux confines QEMU, but not the login user who tests the disks. So a disk that opens may still be denied to the VM. */
-import { commandLine, grouped } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { Known } from "../known.ts";
 
@@ -28,7 +28,7 @@ export function selinuxChecks(
     const message = `it is unknown whether SELinux on ${host} lets QEMU open the disks: ${denials.why}`;
     return [{ rule, severity: "unknown", subject: host, message, fix: `on ${host}: getsebool -a` }];
   }
-  return [...grouped(denials.value, ({ boolean }) => boolean).values()].flatMap((same) =>
+  return [...Map.groupBy(denials.value, ({ boolean }) => boolean).values()].flatMap((same) =>
     same.slice(0, 1).map(({ path, fileSystem, boolean }) => ({
       rule,
       severity: "block",

@@ -1,6 +1,5 @@
 /** Reads the control plane of VXLAN on Cumulus Linux: EVPN from NCLU, NVUE or frr.conf, and static flood lists. */
 import { bareAddress } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import { isIpv4, unreadIn, wholeNumber } from "../switch-config.ts";
 import type { SwitchConfig } from "../switch-config.ts";
 import type { CumulusSyntax } from "../text/platform.ts";
@@ -21,7 +20,7 @@ export function cumulusTunnel(
   const addresses = new Set([...interfaces.values()].flatMap((port) => port.addresses.map(bareAddress)));
   const global = stanzas.get(system);
   const [bgp, evpn, filter] = [last(global, "asn"), last(global, "evpn"), last(global, "evpn-unread")];
-  const byVni = (key: string) => grouped(all(global, key), ({ value }) => wholeNumber(value.split(" ")[0]));
+  const byVni = (key: string) => Map.groupBy(all(global, key), ({ value }) => wholeNumber(value.split(" ")[0]));
   const [targets, flooding] = [byVni("vni-target"), byVni("vni-flooding")];
   const devices = new Map([...stanzas].map((entry) => [wholeNumber(last(entry[1], "vxlan-id")?.value), entry]));
   const [bridge] = [...stanzas].find(([, stanza]) => last(stanza, "bridge-vlan-aware") !== undefined) ?? [];

@@ -1,5 +1,4 @@
 /** Reads the BGP neighbours of Junos that exchange EVPN routes. A neighbour inherits from its group, and that from `bgp`. */
-import { grouped } from "@trunkline/model";
 import { isIpv4 } from "../switch-config.ts";
 import { asNumber } from "../tunnel-config.ts";
 import type { BgpConfig, EvpnSession } from "../tunnel-config.ts";
@@ -13,7 +12,7 @@ export function junosBgp(statements: readonly Statement[]): BgpConfig | undefine
     return [{ group, peer, text, line }];
   });
   if (settings[0] === undefined) return undefined;
-  const levels = grouped(settings, ({ group, peer }) => `${group} ${peer}`);
+  const levels = Map.groupBy(settings, ({ group, peer }) => `${group} ${peer}`);
   const rejecting = new Set(
     statements
       .filter(({ words }) => words[1] === "policy-statement" && words.at(-1) === "reject")

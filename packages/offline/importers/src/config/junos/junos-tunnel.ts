@@ -1,6 +1,6 @@
 /** Reads the VNIs, route targets and static tunnel peers of Junos, in the default switch and in routing instances. */
 import { parseVlan } from "@trunkline/fabric";
-import { append, grouped, remembered } from "@trunkline/model";
+import { append, remembered } from "@trunkline/model";
 import { isIpv4, unreadIn, wholeNumber } from "../switch-config.ts";
 import { asNumber, numbersIn, routeTarget, standardTarget, when } from "../tunnel-config.ts";
 import type { Doubt, TunnelConfig, VniControl } from "../tunnel-config.ts";
@@ -107,7 +107,7 @@ function instanceControl(
   const hasAll =
     lists.some(({ text }) => text === "all") ||
     (lists.length === 0 && found(own, /^instance-type (?:mac-vrf|evpn)$/).length > 0);
-  const options = grouped(below(evpn, "vni-options vni"), ({ text }) => wholeNumber(text.split(" ")[0]));
+  const options = Map.groupBy(below(evpn, "vni-options vni"), ({ text }) => wholeNumber(text.split(" ")[0]));
   const [automatic] = found(own, /^vrf-target auto/);
   const foreign = found(own, /^vrf-target auto import-as (\S+ vni-list \S+)$/).map(({ text }) => text.split(" "));
   const [imported, exported] = [policyTargets(own, global, "import"), policyTargets(own, global, "export")];
@@ -172,7 +172,7 @@ function policyTargets(
   const plain = found(own, new RegExp(`^vrf-target (?:${direction} )?(target:\\S+)$`)).slice(-1);
   if (policies[0] === undefined) return { targets: targetsOf(plain), line: plain[0]?.line };
   const terms = policies.flatMap(({ text: name }) => [
-    ...grouped(
+    ...Map.groupBy(
       below(global, `policy-options policy-statement ${name}`),
       ({ text }) => /^term \S+/.exec(text)?.[0],
     ).values(),

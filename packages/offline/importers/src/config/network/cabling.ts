@@ -4,7 +4,7 @@
  */
 import { networkOf } from "@trunkline/fabric";
 import type { LinkSource, NoteList, PortHint } from "@trunkline/fabric";
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import { describedIn } from "./descriptions.ts";
 import { isShutDown } from "./switches.ts";
 import type { Switch, SwitchNames, SwitchPort } from "./switches.ts";
@@ -45,7 +45,7 @@ export class Cabling {
   }
 
   addStated(stated: readonly StatedNeighbour[]): void {
-    const byPort = grouped(stated, ({ port }) => port);
+    const byPort = Map.groupBy(stated, ({ port }) => port);
     for (const { port, device, ports, source, place } of stated) {
       const named = this.#names.named(device);
       if (named === port.owner) continue;
@@ -89,7 +89,7 @@ export class Cabling {
     }
     for (const [port, far] of claims)
       if (claims.get(far) === port && this.#mayJoin(port, far)) this.#connect(port, far, "description", false);
-    const claimants = grouped(claims, ([, far]) => far);
+    const claimants = Map.groupBy(claims, ([, far]) => far);
     for (const [port, far] of claims) {
       if (this.farEnd(port) === far || isShutDown(port)) continue;
       const named = describedIn(far.own.description, far.owner, this.#names).map((one) => one.named);

@@ -1,7 +1,7 @@
 /** Creates the device of a switch, with the file and line of each of its settings. */
 import { allVlans, bitsOf, hasVlan, isInSubnet, networkOf, withUnread } from "@trunkline/fabric";
 import type { Device, NoteList, Port, PortVlans, VlanBits } from "@trunkline/fabric";
-import { countText, defined, grouped } from "@trunkline/model";
+import { countText, defined } from "@trunkline/model";
 import type { FilePlace, OpenTrunk, PortPlaces } from "../config-import.ts";
 import { isIpv4 } from "../switch-config.ts";
 import type { ConfiguredVlans, InterfaceConfig } from "../switch-config.ts";
@@ -37,7 +37,7 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
   const { config } = owner;
   const { cabling, listOf, notes } = context;
   const at = (line: number): FilePlace => ({ file: config.file, line });
-  const routed = grouped(facts.attachments, ({ config: { role, name, parent } }) =>
+  const routed = Map.groupBy(facts.attachments, ({ config: { role, name, parent } }) =>
     role === "subinterface" ? parent : name,
   );
   const hasLink = owner.ports.some((port) => cabling.farEnd(port) !== undefined);

@@ -1,6 +1,6 @@
 /** Follows the BGP sessions for EVPN. A neighbour whose sessions are unknown is assumed to pass all routes on. */
 import { bareAddress, disjointSets } from "@trunkline/fabric";
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import { unreadIn } from "../switch-config.ts";
 import type { Doubt, EvpnSession, Remark } from "../tunnel-config.ts";
 import type { Switch } from "./switches.ts";
@@ -55,7 +55,7 @@ export function speakersOf(switches: readonly Switch[]): ReadonlyMap<Switch, Spe
     working(one).some(
       ({ session, back }) => session.rewritesTargets && (session.isBorder || back?.rewritesTargets !== false),
     );
-  const broken = grouped(
+  const broken = Map.groupBy(
     [...peerings].flatMap(([owner, own]) =>
       own.flatMap(({ defect }) => (defect === undefined ? [] : [{ ...defect, owner }])),
     ),

@@ -1,7 +1,7 @@
 /** Joins the gateway settings of the switches to gateways with members. */
 import { bareAddress, isInSubnet, networkOf } from "@trunkline/fabric";
 import type { Gateway, GatewayKind, GatewayMember } from "@trunkline/fabric";
-import { defined, grouped } from "@trunkline/model";
+import { defined } from "@trunkline/model";
 import type { GatewayConfig } from "../switch-config.ts";
 import type { Attachment } from "./segments.ts";
 import type { Switch } from "./switches.ts";
@@ -20,7 +20,7 @@ interface Membership extends Attachment {
 const defaultPriority = 100;
 
 export function gatewaysOf(attachments: readonly Attachment[]): readonly PlacedGateway[] {
-  return [...grouped(attachments, ({ segment }) => segment)].flatMap(([segment, own]) => {
+  return [...Map.groupBy(attachments, ({ segment }) => segment)].flatMap(([segment, own]) => {
     const configured = own.flatMap((attachment) =>
       attachment.config.gateways.flatMap((setting): readonly Membership[] =>
         setting.address === undefined || setting.isShutDown === true
@@ -30,7 +30,7 @@ export function gatewaysOf(attachments: readonly Attachment[]): readonly PlacedG
     );
     const memberships = configured.length > 0 ? configured : withoutProtocol(own);
     const groups = [
-      ...grouped(memberships, ({ setting, address }) => `${setting.kind} ${setting.group} ${address}`).values(),
+      ...Map.groupBy(memberships, ({ setting, address }) => `${setting.kind} ${setting.group} ${address}`).values(),
     ];
     return groups.flatMap((members, at): readonly PlacedGateway[] => {
       const [first] = members;
@@ -68,7 +68,7 @@ function withoutProtocol(attachments: readonly Attachment[]): readonly Membershi
       !routes.some(({ via }) => isInSubnet(via, address));
     return isOfHosts ? [{ ...attachment, address }] : [];
   });
-  return [...grouped(candidates, ({ address }) => networkOf(address)).values()].flatMap((group) => {
+  return [...Map.groupBy(candidates, ({ address }) => networkOf(address)).values()].flatMap((group) => {
     if (new Set(group.map(({ address }) => address)).size > 1) return [];
     const kind = group.length === 1 ? "static" : "anycast";
     return group.map((one): Membership => ({

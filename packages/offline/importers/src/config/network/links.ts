@@ -1,7 +1,7 @@
 /** Creates the links of the fabric: the cables, and the OTV overlays between sites. */
 import { hasVlan } from "@trunkline/fabric";
 import type { Device, Link } from "@trunkline/fabric";
-import { defined, grouped } from "@trunkline/model";
+import { defined } from "@trunkline/model";
 import type { ConfiguredVlans, InterfaceConfig } from "../switch-config.ts";
 import type { Cable } from "./cabling.ts";
 import { linkFilters } from "./gateway-filters.ts";
@@ -75,8 +75,8 @@ export function otvLinks(
       } as const),
     );
   };
-  for (const members of grouped(ends, ({ name, logical }) => logical.overlayId ?? name).values()) {
-    const [near = [], far = [], ...others] = grouped(
+  for (const members of Map.groupBy(ends, ({ name, logical }) => logical.overlayId ?? name).values()) {
+    const [near = [], far = [], ...others] = Map.groupBy(
       members,
       ({ owner }) => owner.config.otvSite ?? sites.get(owner) ?? owner.name,
     ).values();

@@ -1,7 +1,6 @@
 /** Finds the switches that act as one (vPC, MLAG, VSX, EVPN multihoming), and names their link groups. */
 import { bareAddress } from "@trunkline/fabric";
 import type { NoteList } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
 import type { Cabling } from "./cabling.ts";
 import type { Switch, SwitchPort } from "./switches.ts";
 
@@ -28,11 +27,11 @@ export function peersOf(switches: readonly Switch[], cabling: Cabling, notes: No
   }
   const addressesOf = (one: Switch): string =>
     [ownAddress(one) ?? one.name, one.config.pair?.peerAddress].map(String).toSorted().join(" ");
-  for (const group of grouped(single(), (one) => `${domainOf(one)} ${addressesOf(one)}`).values())
+  for (const group of Map.groupBy(single(), (one) => `${domainOf(one)} ${addressesOf(one)}`).values())
     if (!isContradicted(group)) join(group);
-  for (const group of grouped(single(), domainOf).values()) if (!isContradicted(group)) join(group);
+  for (const group of Map.groupBy(single(), domainOf).values()) if (!isContradicted(group)) join(group);
   // Only a pair may share a tunnel address, so two halves with one address are meant to be a pair.
-  for (const [address, group] of grouped(single(), ({ config }) => config.vtep?.address))
+  for (const [address, group] of Map.groupBy(single(), ({ config }) => config.vtep?.address))
     if (address !== undefined && !isContradicted(group)) join(group);
   for (const { name, config } of single())
     notes.add(
@@ -42,7 +41,7 @@ export function peersOf(switches: readonly Switch[], cabling: Cabling, notes: No
   const multihomed = switches.flatMap(({ ports }) =>
     ports.filter(({ logical }) => logical.ethernetSegment !== undefined),
   );
-  for (const ports of grouped(multihomed, ({ logical }) => logical.ethernetSegment).values())
+  for (const ports of Map.groupBy(multihomed, ({ logical }) => logical.ethernetSegment).values())
     join([...new Set(ports.map(({ owner }) => owner))]);
   return peers;
 }
@@ -78,13 +77,13 @@ export function lagNames(switches: readonly Switch[], peers: Peers): ReadonlyMap
     if (peer !== undefined && peer.name < one.name) continue;
     const members = [...one.ports, ...(peer?.ports ?? [])].filter(({ own }) => own.parent !== undefined);
     const groups = [
-      ...grouped(members, ({ owner, own, logical }) =>
+      ...Map.groupBy(members, ({ owner, own, logical }) =>
         logical.isPeerLink === true
           ? "peer link"
           : (logical.ethernetSegment ?? logical.pairId ?? `${owner.name}\n${own.parent}`),
       ).values(),
     ];
-    const uses = grouped(groups, ([first]) => first?.own.parent);
+    const uses = Map.groupBy(groups, ([first]) => first?.own.parent);
     for (const ports of groups) {
       const [first] = ports;
       const name = first?.own.parent ?? "";

@@ -4,7 +4,7 @@
  */
 import { hasVlan, isInSubnet, networkOf, segmentName, vlanMax, vlanRange, vlansIn } from "@trunkline/fabric";
 import type { Segment } from "@trunkline/fabric";
-import { append, defined, grouped, remembered } from "@trunkline/model";
+import { append, defined, remembered } from "@trunkline/model";
 import type { InterfaceConfig } from "../switch-config.ts";
 import type { Cabling } from "./cabling.ts";
 import type { Peers } from "./pairs.ts";
@@ -36,7 +36,7 @@ export function segmentTable(switches: readonly Switch[], peers: Peers, sites: S
   const vlans = vlanNumbers(switches, addressed, cabling);
   const users = new Map<number, Switch[]>();
   for (const one of switches) for (const vlan of vlansOf(one)) append(users, vlan, one);
-  const byVlan = grouped(addressed, (one) => vlans.get(one));
+  const byVlan = Map.groupBy(addressed, (one) => vlans.get(one));
   const taken = new Set<string>();
   const segments: Segment[] = [];
   const attachments: Attachment[] = [];
@@ -138,7 +138,7 @@ function vlanNumbers(
     owner
       .portsNamed(config.role === "subinterface" ? (config.parent ?? "") : config.name)
       .flatMap((port) => cabling.farEnd(port) ?? []);
-  for (const group of grouped(addressed, keyOf).values()) {
+  for (const group of Map.groupBy(addressed, keyOf).values()) {
     const ofSvi = group.find(({ config }) => config.role === "svi")?.config.vlan;
     for (const one of group) {
       const { role, vlan } = one.config;
@@ -193,7 +193,7 @@ function partsBySite(interfaces: readonly Addressed[], sites: Sites): readonly (
 
 function commonest<Value>(values: readonly (Value | undefined)[]): Value | undefined {
   const groups = [
-    ...grouped(
+    ...Map.groupBy(
       values.filter((value) => value !== undefined),
       (value) => value,
     ),

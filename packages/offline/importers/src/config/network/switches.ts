@@ -1,6 +1,6 @@
 /** The imported switches, and the search for their names and ports in the words of other sources. */
 import { deviceKey, isSameDevice, portNamed } from "@trunkline/fabric";
-import { append, grouped } from "@trunkline/model";
+import { append } from "@trunkline/model";
 import type { InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 
 export interface Switch {
@@ -80,8 +80,8 @@ export interface Mention {
 const cutOffCharacters = 20;
 
 export function switchNames(switches: readonly Switch[]): SwitchNames {
-  const byKey = grouped(switches, ({ name }) => deviceKey(name));
-  const byStart = grouped(switches, ({ name }) => name.toLowerCase().slice(0, cutOffCharacters));
+  const byKey = Map.groupBy(switches, ({ name }) => deviceKey(name));
+  const byStart = Map.groupBy(switches, ({ name }) => name.toLowerCase().slice(0, cutOffCharacters));
   const byWords = new Map<string, Switch[]>();
   // A dot need not begin a domain, as in `st.louis-1`.
   for (const one of switches)

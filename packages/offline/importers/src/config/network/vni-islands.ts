@@ -1,5 +1,4 @@
 /** Divides the leaves of one VLAN into islands: groups in which the control planes of all leaves agree. */
-import { grouped } from "@trunkline/model";
 import type { TunnelFault } from "../config-import.ts";
 import { conflictOf, faultsOf, lists, mappingFault, sessionFault } from "./tunnel-faults.ts";
 import type { Leaf } from "./tunnel-faults.ts";
@@ -18,7 +17,7 @@ export function islandsOf(leaves: readonly Leaf[], idleGateways: readonly Leaf[]
   const usesEvpn =
     sound.some(({ targets }) => targets !== undefined) && sound.every(({ floodList }) => floodList === undefined);
   const others: (readonly Leaf[])[] = [];
-  const cores = [...grouped(sound, ({ speaker }) => (usesEvpn ? speaker?.domain : "")).values()].map((own) => {
+  const cores = [...Map.groupBy(sound, ({ speaker }) => (usesEvpn ? speaker?.domain : "")).values()].map((own) => {
     const [core = [], ...rest] = cliquesOf(own);
     for (const leaf of rest.flat())
       faults.set(

@@ -1,7 +1,7 @@
 /** Decides which VLANs each VXLAN tunnel endpoint exchanges with which others, and for which of them that is unknown. */
 import { disjointSets, hasVlan, vlanRange } from "@trunkline/fabric";
 import type { Device, Segment } from "@trunkline/fabric";
-import { append, defined, grouped, remembered } from "@trunkline/model";
+import { append, defined, remembered } from "@trunkline/model";
 import type { LeafFault, TunnelFaults } from "../config-import.ts";
 import type { SwitchConfig, UnreadLine } from "../switch-config.ts";
 import type { Defect, Doubt } from "../tunnel-config.ts";
@@ -97,7 +97,7 @@ export function overlayOf(
       const joined = states.filter(({ island }) => island !== undefined);
       const numbers = (some: typeof states): readonly number[] => some.map(({ vlan }) => vlan);
       const islands = [
-        ...grouped(
+        ...Map.groupBy(
           joined.filter(({ island }) => island !== 0),
           ({ island }) => island,
         ),

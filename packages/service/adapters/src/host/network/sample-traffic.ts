@@ -5,7 +5,6 @@
 import { SocketAddress } from "node:net";
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import { decodeFrame, layerOf, virtualMacOf } from "@trunkline/packets";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostLink, NicSample, RouterHello, SampledFlow, SampledNic } from "@trunkline/ports";
@@ -120,12 +119,12 @@ const sumFlows = [
 ].join(" ");
 
 function linesByNic(text: string): (nic: number) => readonly string[] {
-  const lines = grouped(linesIn(text), (line) => Number.parseInt(line, 10));
+  const lines = Map.groupBy(linesIn(text), (line) => Number.parseInt(line, 10));
   return (nic) => (lines.get(nic) ?? []).map((line) => line.slice(line.indexOf(" ") + 1));
 }
 
 function sampleOf(lines: readonly string[], remarks: string, seconds: number): Known<NicSample> {
-  const rows = grouped(
+  const rows = Map.groupBy(
     lines.map((line) => line.split(" ")),
     ([kind]) => kind,
   );

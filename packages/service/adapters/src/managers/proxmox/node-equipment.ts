@@ -1,5 +1,5 @@
 /** Reads the processors, storages and replication jobs of the nodes. */
-import { defined, grouped, hostName } from "@trunkline/model";
+import { defined, hostName } from "@trunkline/model";
 import type { ManagedHost, ManagedProcessor, ManagedVm } from "@trunkline/model";
 import type { z } from "zod";
 import { inParallel } from "../cycle.ts";
@@ -31,7 +31,7 @@ export class NodeEquipment {
       for (const { id, last_sync = 0, fail_count = 0 } of states ?? [])
         if (last_sync > 0 && fail_count === 0) current.add(id);
     });
-    this.#jobs = grouped(jobs, ({ guest }) => guest);
+    this.#jobs = Map.groupBy(jobs, ({ guest }) => guest);
     this.#currentJobs = current;
   }
 

@@ -1,5 +1,4 @@
 /** Records and replays the answers of Proxmox VE. Each exchange is `{ method, path, params, status, reason, body }`. */
-import { grouped } from "@trunkline/model";
 import type { ManagerReading } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { z } from "zod";
@@ -70,7 +69,7 @@ const optionLines = (lines: unknown): readonly string[] =>
 
 /** Answers each request with the last recorded answer for its path, and prefers one with the same parameters. */
 export function replayProxmox(exchanges: readonly ProxmoxExchange[]): Transport {
-  const byPath = grouped(exchanges, ({ method, path }) => `${method} ${decodeURIComponent(path)}`);
+  const byPath = Map.groupBy(exchanges, ({ method, path }) => `${method} ${decodeURIComponent(path)}`);
   return {
     host: "the recording",
     send: async (request) => {

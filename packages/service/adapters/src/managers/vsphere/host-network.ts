@@ -1,6 +1,6 @@
 /** Converts the standard and distributed switches of an ESXi host into uplinks and networks. Pure. */
 import { macText, networkVlan, parseVlan } from "@trunkline/fabric";
-import { defined, grouped } from "@trunkline/model";
+import { defined } from "@trunkline/model";
 import type { ManagedHostNetwork, ManagedNeighbour, ManagedNetwork, ManagedUplink } from "@trunkline/model";
 import { itemsOf, nameOf, plainName } from "./properties.ts";
 import type { VimObject } from "./properties.ts";
@@ -246,7 +246,7 @@ function cardsAtPorts(proxy: Element, ports: readonly Element[]): readonly strin
 
 /** NICs refer to networks by name, so a name must have one meaning. */
 const withoutNamesakes = (networks: readonly ManagedNetwork[]): readonly ManagedNetwork[] =>
-  [...grouped(networks, ({ name }) => name)]
+  [...Map.groupBy(networks, ({ name }) => name)]
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .flatMap(([name, [first, second]]) => {
       if (first === undefined || second === undefined) return first ?? [];

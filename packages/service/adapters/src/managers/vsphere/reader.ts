@@ -1,5 +1,5 @@
 /** Reads one cluster of a vCenter. The first cycle of a session fetches everything, later cycles fetch changes. */
-import { TrunklineError, defined, grouped, hostName, vmId } from "@trunkline/model";
+import { TrunklineError, defined, hostName, vmId } from "@trunkline/model";
 import type {
   HostName,
   ManagedHost,
@@ -103,7 +103,7 @@ export class VsphereReader {
     const { cluster, members, mirror } = this.#inventory;
     await requireRights(session, cluster, signal);
     await mirror.update(signal);
-    const byType = grouped(mirror.objects.values(), ({ type }) => type);
+    const byType = Map.groupBy(mirror.objects.values(), ({ type }) => type);
     const own = mirror.objects.get(cluster.reference.id);
     if (own === undefined)
       throw new TrunklineError("manager.failed", `the cluster ${cluster.name} no longer exists in vCenter`);
@@ -235,7 +235,7 @@ export class VsphereReader {
 
   #vmsOf(objects: readonly VimObject[], mirror: Mirror, groups: ReadonlyMap<string, PortGroup>): readonly ManagedVm[] {
     const uuidOf = (vm: VimObject): string => vm.values.get("config.instanceUuid")?.text ?? "";
-    const byUuid = grouped(objects, uuidOf);
+    const byUuid = Map.groupBy(objects, uuidOf);
     // A copied VM can have the UUID of its original.
     const idOf = (vm: VimObject): VmId =>
       /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(uuidOf(vm)) && byUuid.get(uuidOf(vm))?.length === 1

@@ -1,5 +1,4 @@
 /** Records and replays the answers of vCenter. Requests are not kept, because they contain the login and the session. */
-import { grouped } from "@trunkline/model";
 import { z } from "zod";
 import type { HttpAnswer, HttpRequest, Transport } from "../https.ts";
 
@@ -33,7 +32,7 @@ export function vsphereExchangeOf(request: HttpRequest, { status, text }: HttpAn
 
 /** Answers each method of each object in the recorded order. */
 export function replayVsphere(exchanges: readonly VsphereExchange[]): Transport {
-  const waiting = grouped(exchanges, ({ call, object }) => `${call} ${object}`);
+  const waiting = Map.groupBy(exchanges, ({ call, object }) => `${call} ${object}`);
   return {
     host: "the recording",
     send: async (request) => {

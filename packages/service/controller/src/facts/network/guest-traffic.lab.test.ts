@@ -3,7 +3,6 @@ import { checkMove, checkStart } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import { describe, expect, test, vi } from "vitest";
-import { deferred } from "@trunkline/ports";
 import { holdBlocks, liftBlocks } from "../../moves/hold-blocks.ts";
 import { followAddresses } from "../../moves/verify/guest-addresses.ts";
 import { lostFrames } from "../../moves/verify/lost-frames.ts";
@@ -112,7 +111,7 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     const hosts = new BridgedHosts();
     const inner = "02:00:00:00:00:36";
     await hosts.send("guest", { mac: inner });
-    const [resumed, readAgain] = [new AbortController(), deferred<void>()];
+    const [resumed, readAgain] = [new AbortController(), Promise.withResolvers<void>()];
     const sleep = vi
       .fn<() => Promise<void>>()
       .mockImplementationOnce(async () => {

@@ -5,7 +5,7 @@
  * 2. Every writable disk has one writer, unless it is shareable.
  * 3. Every stop has a reason.
  */
-import { grouped, holdsMemory } from "@trunkline/model";
+import { holdsMemory } from "@trunkline/model";
 import type {
   DoubledVm,
   DownVm,
@@ -41,7 +41,7 @@ export interface AuditFacts {
 
 export function auditVms(facts: AuditFacts): VmAudit {
   const { snapshot, records, disksOf } = facts;
-  const copies = grouped(
+  const copies = Map.groupBy(
     snapshot.vms.filter((vm) => holdsMemory(vm) && !vm.isLastSeen),
     ({ id }) => id,
   );

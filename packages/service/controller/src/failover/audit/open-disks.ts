@@ -2,7 +2,7 @@
  * Keeps the writable disks of every active copy of a VM. Reads them when a copy appears, and again after an event about
  * the VM. The stored definitions are not enough: they lack second copies, and disks that were attached to a running VM.
  */
-import { grouped, holdsMemory } from "@trunkline/model";
+import { holdsMemory } from "@trunkline/model";
 import type { BackedUpVm, HostName, ImageObservation, Snapshot, VmDisk, VmId, VmObservation } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
@@ -76,7 +76,7 @@ export class OpenDisks {
     const active = vms.filter(holdsMemory);
     const keys = new Set(active.map(keyOf));
     for (const key of this.#entries.keys()) if (!keys.has(key)) this.#entries.delete(key);
-    for (const copies of grouped(active, ({ id }) => id).values())
+    for (const copies of Map.groupBy(active, ({ id }) => id).values())
       for (const vm of copies) {
         // libvirt 11.0 to 11.4 describe an incoming VM only after its arrival. Until then, only the source writes.
         const mayBeArriving = copies.length > 1 && (isStartingUp(vm) || isLeftByMove(vm));
@@ -97,7 +97,7 @@ export class OpenDisks {
     const nowMs = this.#world.clock.nowMs();
     const due: Entry[] = [];
     for (const entry of this.#entries.values()) if (entry.dueMs <= nowMs && up.has(entry.copy.host)) due.push(entry);
-    const reads = [...grouped(due, ({ copy }) => copy.host)].map(async ([host, entries]) => {
+    const reads = [...Map.groupBy(due, ({ copy }) => copy.host)].map(async ([host, entries]) => {
       await this.#reading.get(host);
       if (!this.#reading.has(host))
         this.#reading.set(

@@ -3,7 +3,7 @@
  * monitored, the result is unknown, not negative.
  */
 import { dirname } from "node:path";
-import { commandLine, grouped } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { CheckResult, MoveRequest, Unreached } from "@trunkline/model";
 import { subnetOf } from "../../facts/network/ip-addresses.ts";
 
@@ -48,7 +48,7 @@ export interface LostFrames extends Pick<Unreached, "nic" | "vlan" | "bytes"> {
 export const byNetwork = <Point extends Pick<Reception, "nic" | "address">>(
   points: readonly Point[],
 ): readonly (readonly Point[])[] => [
-  ...grouped(points, ({ nic, address = "" }) => `${nic} ${subnetOf(address)}`).values(),
+  ...Map.groupBy(points, ({ nic, address = "" }) => `${nic} ${subnetOf(address)}`).values(),
 ];
 
 type Moved = Pick<MoveRequest, "vmName" | "source" | "target" | "copyStorage" | "plan" | "networks" | "storage">;

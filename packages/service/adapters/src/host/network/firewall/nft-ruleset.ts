@@ -1,6 +1,5 @@
 /** Parses `nft -j list ruleset`, see libnftables-json(5). */
 import type { FirewallAction, FirewallChain, FirewallMatch, FirewallRule, PacketKind } from "@trunkline/migration";
-import { grouped } from "@trunkline/model";
 import { z } from "zod";
 import { matchValue, undecided } from "./match-values.ts";
 
@@ -31,7 +30,7 @@ export function parseNftRuleset(text: string): readonly FirewallChain[] {
   const sets = new Map(
     entries.flatMap(({ set, map }) => set ?? map ?? []).map((set) => [keyOf(set, `@${set.name}`), set.elem]),
   );
-  const rules = grouped(
+  const rules = Map.groupBy(
     entries.flatMap(({ rule }) => rule ?? []),
     (rule) => keyOf(rule, rule.chain),
   );
