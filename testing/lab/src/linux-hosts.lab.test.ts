@@ -100,7 +100,7 @@ describe.runIf(process.getuid?.() === 0)("the topology linux-hosts", () => {
 
   test("adm has the trunkline command, but not the machine's labs and files", async () => {
     expect(JSON.parse(await on("adm", "trunkline", "lab", "list", "--json"))).toEqual({ labs: [] });
-    expect(await on("adm", "sh", "-c", "ls -A /root")).toBe(".ssh");
+    expect(await on("adm", "sh", "-c", "ls -A /root; ls -A /root/.cache")).toBe(".cache\n.ssh\ntrunkline");
   });
 
   test("is gone after down", async () => {
