@@ -62,7 +62,8 @@ export function serveCluster(cluster: SimulatedCluster, child: ChildProcess): vo
   const signals = new Map<number, AbortController>();
   const objects: object[] = [];
   const tell = (message: ToController): void => {
-    if (child.connected) child.send(message);
+    // A controller that was just killed still counts as connected, and the write then fails.
+    if (child.connected) child.send(message, () => undefined);
   };
   const received = (value: unknown): unknown => {
     if (!isReference(value)) return value;
