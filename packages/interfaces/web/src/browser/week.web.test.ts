@@ -78,7 +78,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await heading("web-02");
     await press(button("Console"));
     // The console captures all keys until Ctrl+Alt releases the keyboard.
-    await page.getByText(/^Connected/).waitFor();
+    await page.locator(".tl-console__place canvas:focus").waitFor();
     await page.keyboard.press("Control+Alt");
     await press(button("Serial port"));
     await page
