@@ -65,6 +65,7 @@ test("browsers get the web page for all paths outside the API, with a policy aga
   expect([head.statusCode, head.headers["content-type"]]).toEqual([200, "text/html; charset=utf-8"]);
   expect((await get("/api/v1/openapi.json")).json()).toHaveProperty("paths");
   expect((await get("/assets/a-1.js")).headers["cache-control"]).toContain("immutable");
+  expect((await get("/assets/a-1.js")).headers).toHaveProperty("content-security-policy");
   for (const url of ["/api/v1/nothing", "/assets/nothing.js"]) expect((await get(url)).statusCode).toBe(404);
   expect((await get("/hosts", "application/json")).statusCode).toBe(404);
   // Probes of load balancers and curl.

@@ -22,7 +22,7 @@ export const systemClock: Clock = {
       else signal.addEventListener("abort", onAbort, { once: true });
     });
   },
-  /** Users read the reason, and that of `AbortSignal.timeout` speaks of an aborted operation. */
+  /** Like `AbortSignal.timeout`, but with a reason that users understand. */
   deadline: (ms) => {
     const controller = new AbortController();
     setTimeout(() => {

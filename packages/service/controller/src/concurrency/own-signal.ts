@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { controllerLimits } from "../limits.ts";
 
-/** Runs work with a signal of its own that follows the given one, and allows a listener for each concurrent question. */
+/** Runs work with a new signal that aborts with the given one, and that allows many listeners. */
 export async function withOwnSignal(signal: AbortSignal, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   signal.throwIfAborted();
   const own = new AbortController();
