@@ -19,7 +19,8 @@ const controlsMost = 600;
 export function keyboardOf(page: Page): InputDevice {
   const { keyboard } = page;
   const reach = async (what: Locator): Promise<void> => {
-    await what.waitFor();
+    // A disabled button takes the focus, but ignores Enter. A click of Playwright waits in the same way.
+    await what.and(page.locator(':not(:disabled, [aria-disabled="true"])')).waitFor();
     const reached = what.and(page.locator(":focus"));
     for (let steps = 0; steps < controlsMost; steps += 1) {
       if ((await reached.count()) > 0) return;
