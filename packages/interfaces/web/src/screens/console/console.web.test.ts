@@ -71,6 +71,9 @@ test("a VNC screen with a password asks for it, and reports a wrong one", async 
   await page.goto(await consoleOf("web-01", "vnc"));
   const dialog = page.getByRole("dialog", { name: "VNC password" });
   await dialog.waitFor();
+  expect(await page.locator(".tl-console").getByRole("status", { includeHidden: true }).textContent()).toBe(
+    "Connecting …",
+  );
   await expectAccessible(page);
   await page.keyboard.type("secret");
   await page.keyboard.press("Enter");

@@ -116,6 +116,7 @@ function ConsoleView({ vm, kind }: { readonly vm: VmId; readonly kind: ConsoleKi
     };
     const callbacks: ViewerCallbacks = {
       askPassword: async () => await new Promise((resolve) => setPasswordRequest({ answer: resolve })),
+      onConnected: () => setConnection({ is: "open" }),
       onFailure: (why) => {
         reason = why;
       },
@@ -126,7 +127,6 @@ function ConsoleView({ vm, kind }: { readonly vm: VmId; readonly kind: ConsoleKi
       const channel = await openChannel(vm, kind, closing.signal, onEnd);
       if (channel === undefined || container.current === null) return;
       viewer.current = show(container.current, channel, callbacks);
-      setConnection({ is: "open" });
     };
     begin().catch((error: unknown) => onEnd(String(error)));
     return () => {

@@ -5,7 +5,10 @@ import type { Show } from "./viewer.ts";
 export const show: Show = (container, channel, callbacks) => {
   const viewer = new RFB(container, channel);
   viewer.scaleViewport = true;
-  viewer.addEventListener("connect", () => viewer.focus());
+  viewer.addEventListener("connect", () => {
+    viewer.focus();
+    callbacks.onConnected();
+  });
   viewer.addEventListener("credentialsrequired", () => {
     void callbacks.askPassword().then((password) => {
       if (password !== undefined) {

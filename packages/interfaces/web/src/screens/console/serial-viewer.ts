@@ -2,7 +2,7 @@ import { Terminal } from "@xterm/xterm";
 import "@xterm/xterm/css/xterm.css";
 import type { Show } from "./viewer.ts";
 
-export const show: Show = (container, channel) => {
+export const show: Show = (container, channel, callbacks) => {
   const terminal = new Terminal({ fontSize: 14, scrollback: 5_000, screenReaderMode: true, ...sheets() });
   openIn(container, terminal);
   const size = (): void => {
@@ -23,6 +23,7 @@ export const show: Show = (container, channel) => {
     if (data instanceof ArrayBuffer) terminal.write(new Uint8Array(data));
   });
   terminal.focus();
+  callbacks.onConnected();
   return {
     focus: () => terminal.focus(),
     close: () => {

@@ -9,6 +9,8 @@ export interface Viewer {
 export interface ViewerCallbacks {
   /** Asks the user for the VNC password. undefined: the user cancelled. */
   readonly askPassword: () => Promise<string | undefined>;
+  /** The viewer has the keyboard, and sends its keys to the guest. */
+  readonly onConnected: () => void;
   readonly onFailure: (why: string) => void;
 }
 
