@@ -65,6 +65,14 @@ describe("storage balance", () => {
     }
   });
 
+  it("does not fill a pool up to the threshold, at which it would need a balance itself", () => {
+    const disks = [disk(1, 110)];
+    const planWith = (freeGib: number) =>
+      planStorageBalance(state({ disks, spaces: [space("images", 50), space("fast", freeGib)] }), thresholds);
+    expect(movesOf(planWith(260))).toEqual([]);
+    expect(movesOf(planWith(261))).toEqual(["vm1 h1/images fast"]);
+  });
+
   it("says why the disks of a full pool stay, once for each reason", () => {
     const off = { fixedBecause: "the VM is off" };
     const disks = [disk(1, 20, off), disk(2, 30, off), disk(3, 790), disk(4, 780)];

@@ -80,13 +80,13 @@ export function planStorageBalance(state: StorageState, { fullRatio, fullDays }:
         `${names.join(", ")}: earlier moves left ${sizeText(leftoverBytes)} behind. Delete unused files with: trunkline disk leftovers`,
       );
     excess -= leftoverBytes;
-    const atMost = Math.min(fullRatio, usedRatio(space) - limits.differenceRatio);
+    const belowRatio = Math.min(fullRatio, usedRatio(space) - limits.differenceRatio);
     const left = new Set(
       rooms.disksOn(space.id).filter(({ fixedBecause, heldBytes }) => fixedBecause === undefined && heldBytes > 0),
     );
     while (excess > 0) {
       const places = [...left].flatMap((disk) => {
-        const pool = rooms.placeFor(disk, atMost, fullDays);
+        const pool = rooms.placeFor(disk, belowRatio, fullDays);
         return pool === undefined ? [] : [{ disk, pool }];
       });
       const next = cheapest(places, excess);
@@ -149,7 +149,7 @@ class Rooms {
   }
 
   /** Returns the emptiest pool of the VM's host that has room. */
-  placeFor(disk: PlannedDisk, atMostRatio: number, days: number): PlannedPool | undefined {
+  placeFor(disk: PlannedDisk, belowRatio: number, days: number): PlannedPool | undefined {
     const places = this.#others(disk).flatMap((pool) => {
       const space = this.#spaces.get(pool.space);
       if (space === undefined || this.#state.refused.has(placeKey(disk, pool.id))) return [];
@@ -157,7 +157,7 @@ class Rooms {
       const free = (this.#free.get(space.id) ?? 0) - this.#neededBytes(disk, pool.id);
       const ratio = 1 - free / Math.max(1, capacityBytes);
       const isTooFull =
-        free < capacityBytes * limits.reserveRatio || ratio > atMostRatio || free < growthBytesPerDay * days;
+        free < capacityBytes * limits.reserveRatio || ratio >= belowRatio || free < growthBytesPerDay * days;
       return isTooFull ? [] : [{ pool, ratio }];
     });
     return places.toSorted((one, other) => one.ratio - other.ratio || order(one.pool.id, other.pool.id))[0]?.pool;
