@@ -61,6 +61,20 @@ async function outcomeOf(guest: Guest, plan: TransferPlan): Promise<string> {
 const between = (least: number, most: number): fc.Arbitrary<number> =>
   fc.integer({ min: 0, max: 1000 }).map((step) => least * (most / least) ** (step / 1000));
 
+test("a guest that the strongest throttle slows down to almost the rate of the link is refused, or its copy ends", async () => {
+  const outcomes = new Set<string>();
+  for (const memoryMiB of [1_024, 24_000, 500_000])
+    for (const workingShare of [0.3, 0.6, 0.8, 1])
+      for (const rateBps of [140e6, 600e6])
+        for (let percent = 84; percent <= 100; percent += 1) {
+          const guest = { memoryMiB, workingShare, rateBps, dirtyMiBps: (percent * rateBps) / 8 / MiB, connections: 1 };
+          const plan = planOf(guest);
+          const outcome = plan === undefined ? "refused" : await outcomeOf(guest, plan);
+          outcomes.add(outcome === "cancelled" ? JSON.stringify(guest) : outcome);
+        }
+  expect([...outcomes].toSorted()).toEqual(["ended", "refused"]);
+});
+
 test("every copy that is planned ends, from 1 GiB to 1 TiB and from 100 Mbit/s to 100 Gbit/s", async () => {
   const guests = fc.record({
     memoryMiB: between(1024, MiB),

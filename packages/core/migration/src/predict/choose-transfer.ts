@@ -11,7 +11,7 @@ import type {
   Prediction,
   TransferPlan,
 } from "@trunkline/model";
-import { withHiddenRate, withWorstLong } from "./dirty-samples.ts";
+import { samplesAtKeptRates, withHiddenRate, withWorstLong } from "./dirty-samples.ts";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
 import type { ChosenTransport } from "./choose-transport.ts";
 import { predict } from "./predict.ts";
@@ -117,9 +117,8 @@ export function chooseTransfer(
       `${tooLate(plain, deadlineMs)}; if the guest is slowed down, it finishes in time`,
     );
   if (throttled.converges) {
-    const fastest = { ...input, dirtied: withHiddenRate(input.dirtied ?? []), autoConverge: defaultThrottle };
-    if (!plain.converges && !predict(fastest).converges)
-      return judged(choices["auto-converge"], "block", tooFastToMeasure, remedies("auto", "auto-converge"));
+    const doubt = plain.converges ? undefined : throttleDoubt(input);
+    if (doubt !== undefined) return judged(choices["auto-converge"], "block", doubt, remedies("auto", "auto-converge"));
     const why = plain.verdict === "uncertain" ? mayNotEnd : doesNotEnd;
     // On a slow link, the source has enough CPU time to send only the changes of repeated pages.
     const isSlow = (asked.rateBps ?? Infinity) <= slowBps && isSingle && compress !== false;
@@ -131,6 +130,14 @@ export function chooseTransfer(
     return judged(choice, plain.verdict === "uncertain" ? "pass" : "warn", message);
   }
   return judged(choices["auto-converge"], "block", `${doesNotEnd}, even if the guest is slowed down`, remedies("auto"));
+}
+
+/** Returns why throttling may not be enough for writes that the samples do not show. */
+function throttleDoubt(input: PredictionInput): string | undefined {
+  const endsWith = (dirtied: readonly DirtySample[]): boolean =>
+    predict({ ...input, dirtied, autoConverge: defaultThrottle }).converges;
+  if (!endsWith(withHiddenRate(input.dirtied ?? []))) return tooFastToMeasure;
+  return endsWith(samplesAtKeptRates(input)) ? undefined : `${mayNotEnd}, even if the guest is slowed down`;
 }
 
 /** True if throttling ends the copy of the worst guest that could be behind the samples. */

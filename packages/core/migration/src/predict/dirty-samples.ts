@@ -8,7 +8,7 @@
 import { assert } from "@trunkline/model";
 import type { DirtySample } from "@trunkline/model";
 import { dirtyCurve } from "./dirty-curve.ts";
-import { predict } from "./predict.ts";
+import { cpuShareOf, predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
 import { shareMs } from "./rate-shares.ts";
 
@@ -53,6 +53,24 @@ export function withHiddenRate(samples: readonly DirtySample[]): readonly DirtyS
   const cpuShare = Math.min(1, Math.max(...samples.map((sample) => sample.cpuShare ?? 1)));
   const overMs = first.bytes / (mostBytesPerMs * cpuShare);
   return overMs < first.overMs ? [{ overMs, bytes: first.bytes }, ...samples] : samples;
+}
+
+/**
+ * The samples do not show when a guest begins to write the same pages again. Returns those of a guest that keeps each
+ * rate until it has written as much as the next sample shows, and the last rate until all its memory is dirty.
+ */
+export function samplesAtKeptRates(input: PredictionInput): readonly DirtySample[] {
+  const { corners } = dirtyCurve(input.dirtied ?? []);
+  const cpuShare = cpuShareOf(input);
+  const kept = corners.map((corner, at) => {
+    const before = corners[at - 1] ?? { overMs: 0, bytes: 0 };
+    const bytesPerMs = (corner.bytes - before.bytes) / (corner.overMs - before.overMs);
+    const more = (corners[at + 1]?.bytes ?? input.memoryMiB * 2 ** 20) - corner.bytes;
+    if (bytesPerMs === 0 || more <= 0) return { ...corner, cpuShare };
+    return { overMs: corner.overMs + more / bytesPerMs, bytes: corner.bytes + more, cpuShare };
+  });
+  // The curve averages samples of similar times, so one with equal bytes would delay the one before it.
+  return kept.filter(({ bytes }, at) => bytes !== kept[at - 1]?.bytes || at === kept.length - 1);
 }
 
 /** The worst guest: it rewrites all its memory as fast as a processor can. */

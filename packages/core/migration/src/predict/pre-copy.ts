@@ -120,12 +120,12 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
     sent += round.bytes;
     copyMs += round.ms;
     rounds += 1;
+    const hasSlowed = cpu.observe(round.ms, dirtied, round.bytes);
     isCancelled = endless.observe(
       { elapsedMs: copyMs, memorySentBytes: sent, throttle: cpu.throttle },
       input.usedBytes ?? memoryBytes,
     );
     if (isCancelled) break;
-    const hasSlowed = cpu.observe(round.ms, dirtied, round.bytes);
     const hasStepped = downtimeRises && ladder.observe(copyMs, rounds, memory.dirtyBytes);
     const mayChange = hasSlowed || cpu.canGrow || hasStepped || (downtimeRises && ladder.canGrow);
     if (mayChange || memory.dirtyBytes < leastDirty * progressRatio)

@@ -240,7 +240,7 @@ function dirtyOf({ dirtied = [], history }: PredictionInput): Known & { readonly
 }
 
 /** A guest without measurements counts as busy, so that throttling slows it down from the first step. */
-function cpuShareOf({ dirtied = [] }: PredictionInput): number {
+export function cpuShareOf({ dirtied = [] }: PredictionInput): number {
   const shares = dirtied.flatMap(({ cpuShare }) => (cpuShare === undefined ? [] : [cpuShare]));
   if (shares.length === 0) return 1;
   const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
