@@ -56,8 +56,8 @@ export function withHiddenRate(samples: readonly DirtySample[]): readonly DirtyS
 }
 
 /**
- * The samples do not show when a guest begins to write the same pages again. Returns those of a guest that keeps each
- * rate until it has written as much as the next sample shows, and the last rate until all its memory is dirty.
+ * Returns the samples of the worst guest that fits the measurements. After each sample, this guest keeps its rate until
+ * it has dirtied the bytes of the next sample. After the last sample, it continues until all its memory is dirty.
  */
 export function samplesAtKeptRates(input: PredictionInput): readonly DirtySample[] {
   const { corners } = dirtyCurve(input.dirtied ?? []);
