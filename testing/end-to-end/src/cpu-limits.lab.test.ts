@@ -22,9 +22,12 @@ cat >/tmp/busy.xml <<END
 END
 virsh "define /tmp/busy.xml; start busy"`;
 
-/** Prints the uptime in seconds and the processor time of the vCPU in nanoseconds, twice. Other threads may end while grep reads. */
+/**
+ * Prints the uptime and the idle time of the host in seconds, and the processor time of the vCPU in nanoseconds, twice.
+ * Other threads may end while grep reads.
+ */
 const readTimes = `task=$(grep -sl '^CPU 0' /proc/$(cat /run/libvirt/qemu/busy.pid)/task/*/comm) || [ -n "$task" ]
-for turn in 1 2; do read up rest </proc/uptime; read ns rest <\${task%comm}schedstat; echo $up $ns; [ $turn = 2 ] || sleep 20; done`;
+for turn in 1 2; do read times </proc/uptime; read ns rest <\${task%comm}schedstat; echo $times $ns; [ $turn = 2 ] || sleep 20; done`;
 
 describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeout: completeHostsMs }, () => {
   const hosts = new CompleteHosts();
@@ -46,24 +49,33 @@ describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeo
     await hosts.removeVmsAndPools();
   }, completeHostsMs);
 
-  async function threadsUsed(host: Host, when: string): Promise<number> {
-    const [fromS = NaN, fromNs = NaN, toS = NaN, toNs = NaN] = (await hosts.lab.on(host, readTimes))
-      .split(/\s+/)
-      .map(Number);
+  async function measure(host: Host, when: string): Promise<{ threads: number; idleThreads: number }> {
+    const times = (await hosts.lab.on(host, readTimes)).split(/\s+/).map(Number);
+    const [fromS = NaN, fromIdleS = NaN, fromNs = NaN, toS = NaN, toIdleS = NaN, toNs = NaN] = times;
     const threads = (toNs - fromNs) / 1e9 / (toS - fromS);
-    process.stdout.write(`${when}: ${threads.toFixed(3)} threads on ${host}\n`);
-    return threads;
+    const idleThreads = (toIdleS - fromIdleS) / (toS - fromS);
+    process.stdout.write(`${when}: ${threads.toFixed(3)} threads on ${host}, ${idleThreads.toFixed(3)} idle\n`);
+    return { threads, idleThreads };
   }
 
   async function expectLimited(host: Host, when: string): Promise<void> {
-    const threads = await threadsUsed(host, when);
+    const { threads } = await measure(host, when);
     expect(threads).toBeLessThan(limitThreads * tolerance);
     expect(threads).toBeGreaterThan(limitThreads / 2);
+  }
+
+  /** The host has one thread, and the controller's calls can take most of it. Without a limit, the guest takes the rest. */
+  async function expectUnlimited(host: Host, when: string): Promise<void> {
+    const { threads, idleThreads } = await measure(host, when);
+    expect(threads).toBeGreaterThan(limitThreads * tolerance);
+    expect(idleThreads).toBeLessThan(0.01);
   }
 
   const scheduling = async (host: Host): Promise<string> =>
     (await hosts.lab.on(host, "virsh schedinfo busy | grep -E 'cpu_shares|vcpu_quota'")).replaceAll(/\s+/g, " ");
   const limited = "cpu_shares : 200 vcpu_quota : 10000";
+  /** Without a quota, libvirt prints -1 or its greatest value. */
+  const unlimited = /^cpu_shares : 100 vcpu_quota : (?:-1|17592186044415)$/;
 
   const states = async (): Promise<readonly string[] | undefined> => {
     const { pools } = (await admin.runs("pool", "list", "--json")).json as { pools: readonly PoolStatus[] };
@@ -71,7 +83,8 @@ describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeo
   };
 
   test("without the setting, the limit changes nothing on the host", async () => {
-    expect(await threadsUsed("kvm1", "setting off")).toBeGreaterThan(limitThreads * 3);
+    await expectUnlimited("kvm1", "setting off");
+    expect(await scheduling("kvm1")).toMatch(unlimited);
     expect(await states()).toBeUndefined();
   });
 
@@ -102,7 +115,7 @@ describe.runIf(process.getuid?.() === 0)("CPU limits on complete hosts", { timeo
     await expect
       .poll(async () => await hosts.lab.on("kvm2", "virsh dumpxml busy"), patience)
       .not.toContain("trunkline");
-    expect(await scheduling("kvm2")).toMatch(/^cpu_shares : 100 /);
-    expect(await threadsUsed("kvm2", "setting off again")).toBeGreaterThan(limitThreads * 3);
+    expect(await scheduling("kvm2")).toMatch(unlimited);
+    await expectUnlimited("kvm2", "setting off again");
   });
 });
