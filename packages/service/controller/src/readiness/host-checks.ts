@@ -4,7 +4,7 @@ import type { Fabric } from "@trunkline/fabric";
 import { bridgeOfNic, bridgesForward, migrationNetwork, selinuxChecks, unknown } from "@trunkline/migration";
 import type { PlacedVm, UsedNetwork } from "@trunkline/migration";
 import { listText, namesOfHost, translatedPath } from "@trunkline/model";
-import type { CheckResult, HostName } from "@trunkline/model";
+import type { CheckResult, DiskBacking, HostName, HostNames, Inventory } from "@trunkline/model";
 import { nameOf } from "../facts/disks/disk-identity.ts";
 import { readSelinuxDenials } from "../facts/host/selinux.ts";
 import { readBridgePaths } from "../facts/network/bridge-paths.ts";
@@ -29,7 +29,8 @@ export interface TestedCluster {
   readonly reading: FabricReading;
   readonly networkings: ReadonlyMap<HostName, NetworkingReading>;
   readonly networks: readonly UsedNetwork[];
-  readonly vms: readonly PlacedVm[];
+  /** See `sampleImages`. */
+  readonly images: readonly DiskBacking[];
   readonly migrations: () => readonly OtherMigration[];
 }
 
@@ -60,33 +61,39 @@ export async function testMigrationNetwork(
   return outcome;
 }
 
+/** Returns one image of each folder, with the common name of the folder. */
+export function sampleImages(vms: readonly PlacedVm[], inventory: Inventory): readonly DiskBacking[] {
+  const images = vms.flatMap(({ vm, host }) => {
+    const names = namesOfHost(inventory, host);
+    return vm.disks
+      .flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain])
+      .map((image) => translatedImage(image, names, {}));
+  });
+  return [...new Map(images.map((image) => [dirname(nameOf(image)), image])).values()];
+}
+
+const translatedImage = (image: DiskBacking, source: HostNames, target: HostNames): DiskBacking =>
+  image.kind === "file" ? { ...image, path: translatedPath(image.path, source, target) ?? image.path } : image;
+
 /** Returns only the results that did not pass. */
 export async function checkHost(
   cluster: TestedCluster,
   host: HostName,
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
-  const { world, vms } = cluster;
-  const images = vms.flatMap(({ vm, host: source }) =>
-    vm.disks
-      .flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain])
-      .map((image) => {
-        if (image.kind !== "file") return image;
-        const path = translatedPath(
-          image.path,
-          namesOfHost(world.inventory, source),
-          namesOfHost(world.inventory, host),
-        );
-        return { ...image, path: path ?? image.path };
-      }),
-  );
-  const onePerFolder = [...new Map(images.map((image) => [dirname(nameOf(image)), image])).values()];
+  const { world, images } = cluster;
+  const names = namesOfHost(world.inventory, host);
+  const ownImages = images.map((image) => translatedImage(image, {}, names));
   return [
     ...(await checkBridges(cluster, host, signal)),
-    ...selinuxChecks(host, await readSelinuxDenials(world, host, onePerFolder, signal)),
+    ...selinuxChecks(host, await readSelinuxDenials(world, host, ownImages, signal)),
     ...(await checkPrograms(world, host, signal)),
   ].filter(({ severity }) => severity !== "pass");
 }
+
+/** The rules of a VM's network filter would hide those of the host. */
+const isPlain = ({ vm }: PlacedVm): boolean =>
+  vm.needs?.references?.some(({ kind }) => kind === "network-filter") !== true;
 
 async function checkBridges(
   { world, reading, networkings, networks }: TestedCluster,
@@ -95,13 +102,9 @@ async function checkBridges(
 ): Promise<readonly CheckResult[]> {
   const results = new Map<string, readonly CheckResult[]>();
   for (const { nic, users, on } of networks) {
-    // The rules of a VM's network filter would hide those of the host.
-    const plain = users.filter(
-      ({ vm }) => vm.needs?.references?.some(({ kind }) => kind === "network-filter") !== true,
-    );
-    const user = plain.find(({ host }) => host !== target && networkings.has(host)) ?? users[0];
+    const user = users.find((one) => one.host !== target && networkings.has(one.host) && isPlain(one)) ?? users[0];
     if (user === undefined) continue;
-    const source = plain.includes(user) && networkings.has(user.host) ? user.host : target;
+    const source = isPlain(user) && networkings.has(user.host) ? user.host : target;
     const [sourceNetworking, targetNetworking] = [source, target].map((host) => {
       const networking = networkings.get(host);
       return networking && on(host, networking);

@@ -13,7 +13,7 @@ import { recordPorts } from "../network/network-matrix.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import { VmDescriptions } from "../network/vm-descriptions.ts";
-import { checkHost, testMigrationNetwork } from "./host-checks.ts";
+import { checkHost, sampleImages, testMigrationNetwork } from "./host-checks.ts";
 import { testNetworks } from "./test-networks.ts";
 import { testWithVm } from "./test-with-vm.ts";
 import type { ReadHost, VmTest } from "./test-with-vm.ts";
@@ -55,7 +55,7 @@ export async function testHosts(
   });
   const { bridges } = knowledge;
   const networks = usedNetworks(vms, bridges, inventory);
-  const cluster = { world, fabric, reading, networkings, networks, vms, migrations };
+  const cluster = { world, fabric, reading, networkings, networks, images: sampleImages(vms, inventory), migrations };
   const startedAt = world.clock.timestamp();
   const ports = networks.flatMap((network) =>
     hosts.map((host) => portsObservation({ fabric, bridges, network, host }, startedAt)),
