@@ -19,7 +19,7 @@ import type { TestOutcome } from "./network-end.ts";
 const limits = {
   /** Hosts that try to reach a host before its migration network counts as missing. */
   sources: 3,
-  /** Migrations that may start during the test. A connection to one of their ports would end them. */
+  /** The test skips the ports of this many new migrations, because a test connection would make them fail. */
   startingMigrations: 2,
 } as const;
 
@@ -91,7 +91,7 @@ export async function checkHost(
   ].filter(({ severity }) => severity !== "pass");
 }
 
-/** The rules of a VM's network filter would hide those of the host. */
+/** True if the VM has no network filter. With a filter, the check would judge the VM's rules instead of the host's. */
 const isPlain = ({ vm }: PlacedVm): boolean =>
   vm.needs?.references?.some(({ kind }) => kind === "network-filter") !== true;
 
