@@ -69,7 +69,10 @@ export function sampleImages(vms: readonly PlacedVm[], inventory: Inventory): re
       .flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain])
       .map((image) => translatedImage(image, names, {}));
   });
-  return [...new Map(images.map((image) => [dirname(nameOf(image)), image])).values()];
+  // A host may have a single image in another folder than its neighbors.
+  const renamed = new Set(inventory.hosts.flatMap(({ names }) => Object.keys(names?.storage ?? {})));
+  const placeOf = (name: string): string => (renamed.has(name) ? name : dirname(name));
+  return [...new Map(images.map((image) => [placeOf(nameOf(image)), image])).values()];
 }
 
 const translatedImage = (image: DiskBacking, source: HostNames, target: HostNames): DiskBacking =>
