@@ -39,6 +39,7 @@ export function simulatedHost(host: number, vmCount: number): EndpointAnswers {
     nodeGetMemoryStats: () => constants.memory,
     nodeGetCpuStats: ({ count }) => (count === 0 ? constants.cpuCount : cpuStats(elapsedNs())),
     connectListAllDomains: () => defined,
+    connectListAllStoragePools: () => encodeAnswer("connectListAllStoragePools", { pools: [], ret: 0 }),
     connectGetAllDomainStats: () => stats.at(elapsedNs()),
     ...answersOfVms(descriptions),
   };

@@ -104,6 +104,9 @@ async function watch(
     await pause(pollMs, undefined, { signal });
     cycles.push(await leader.metric(cycleMetric));
   }
+  // A cycle that is longer than the watch would not be seen.
+  await nextCycle(leader, signal);
+  cycles.push(await leader.metric(cycleMetric));
   const after = await read();
   const cyclesWatched = (after.readings - before.readings) / hosts;
   return {
