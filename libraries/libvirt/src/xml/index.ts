@@ -9,6 +9,7 @@ export type { CpuFeature, DomainCpu, DomainDescription, DomainLoader } from "./d
 export { parseDomainCapabilities } from "./domain-capabilities.ts";
 export type { CustomModel, DomainCapabilities, HostModel } from "./domain-capabilities.ts";
 export type { CharacterDevice, DomainFilesystem, DomainGraphics, DomainTpm, HostDevice } from "./domain-devices.ts";
+export { readDisks } from "./domain-disks.ts";
 export type { DiskHost, DiskMirror, DiskSource, DomainDisk } from "./domain-disks.ts";
 export { domainManagerOf, domainManagers, hugePageOf } from "./domain-needs.ts";
 export type { DomainNeeds, DomainSecret, DomainSecurityLabel } from "./domain-needs.ts";
@@ -22,6 +23,7 @@ export type { DomainNic } from "./domain-nics.ts";
 export { interfaceMacsOf } from "./interfaces.ts";
 export { parseNetwork } from "./network.ts";
 export type { NetworkDescription, NetworkPortGroup } from "./network.ts";
+export { parseOnlyDisks } from "./only-disks.ts";
 export { buildXml, parseXml } from "./document.ts";
 export { imagePathsIn, parseStoragePool, parseStorageVolume } from "./storage.ts";
 export type { PoolDescription, VolumeDescription } from "./storage.ts";

@@ -3,6 +3,8 @@
  * Expects well-formed XML from libvirt. Checks the element path, because <metadata> may contain elements with the same
  * names.
  */
+import { markup } from "./markup.ts";
+
 const interfacePath = "domain/devices/interface";
 
 /** @returns one lower-case address per interface, or an empty string for an interface without address */
@@ -28,6 +30,3 @@ export function interfaceMacsOf(xml: string): readonly string[] {
 
 /** Copies the text, because V8 would otherwise keep the whole document in memory for a part of it (sliced strings). */
 const copyOf = (part: string): string => Buffer.from(part, "latin1").toString("latin1");
-
-const markup =
-  /<!--[\s\S]*?-->|<!\[CDATA\[[\s\S]*?\]\]>|<[?!][^>]*>|<(\/?)([A-Za-z_][\w:.-]*)((?:\s+[\w:.-]+\s*=\s*(?:"[^"]*"|'[^']*'))*)\s*(\/?)>/gu;
