@@ -57,7 +57,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   isBusy?(): boolean;
   domainState(vm: VmId, signal: AbortSignal): Promise<DomainState>;
-  describeVm(vm: VmId, signal: AbortSignal): Promise<VmDescription | undefined>;
+  /** @param priority "background" lets all other work of this process go first. */
+  describeVm(vm: VmId, signal: AbortSignal, priority?: "background"): Promise<VmDescription | undefined>;
   facts(signal: AbortSignal): Promise<HostFacts>;
   offers(arch: string, signal: AbortSignal): Promise<EmulatorOffer>;
   compareCpu(vm: VmDescription, signal: AbortSignal): Promise<CpuComparison>;

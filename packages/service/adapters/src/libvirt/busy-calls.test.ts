@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { domByUuid, domainState, encodeAnswer, pausedReason, runningReason } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
@@ -106,22 +105,4 @@ test.each([
     await libvirt.remove();
   });
   await expect.poll(async () => await hypervisor.domainState(vmId(uuidOf(1)), never)).toMatchObject(expected);
-});
-
-test("the XML of many VMs reaches the callers in several turns, so that timers run in between", async () => {
-  const { promise: closed } = Promise.withResolvers<never>();
-  const connection = { closed, call: async () => ({ xml: "" }), close: noop, openStream: noop, onEvent: noop };
-  const open = withBusyCalls(
-    async () => ({ ...connection, isOpen: true, registerEvents: noop }) as unknown as Connection,
-  );
-  const hosts = await Promise.all(Array.from({ length: 500 }, async () => await open(never)));
-  let answers = 0;
-  const calls = hosts.map(async (host) => {
-    await host.call("domainGetXmlDesc", { dom: domByUuid(uuidOf(1)), flags: 0 });
-    answers += 1;
-  });
-  await nextTurn();
-  expect(answers).toBeLessThan(100);
-  await Promise.all(calls);
-  expect(answers).toBe(500);
 });

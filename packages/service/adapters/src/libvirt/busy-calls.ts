@@ -6,7 +6,6 @@ import { LibvirtError } from "@trunkline/libvirt";
 import type { CallOptions, Connection, ProcedureName } from "@trunkline/libvirt";
 import { SlowCalls, sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
-import { EventLoopShare } from "../system/event-loop-share.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { HostBusyError } from "./errors.ts";
 import type { OpenLibvirt } from "./open-libvirt.ts";
@@ -14,12 +13,9 @@ import type { OpenLibvirt } from "./open-libvirt.ts";
 const limits = {
   /** Longest wait for a busy daemon. libvirt waits 30 s for the job of a VM, and 40 s for the exit of a QEMU. */
   busyMs: 60_000,
-  /** Callers need milliseconds to parse the XML of a VM. Thousands in one turn would cost a leader its lease. */
-  xmlAnswersPerTurn: 32,
 } as const;
 
 const mayBeSlow = /domain|storage/i;
-const xmlShare = new EventLoopShare(limits.xmlAnswersPerTurn);
 
 export const withBusyCalls =
   (open: OpenLibvirt, clock: Clock = systemClock): OpenLibvirt =>
@@ -74,14 +70,12 @@ class BusyCalls {
     signal?.addEventListener("abort", onAbort, { once: true });
     if (options.timeoutMs !== null) this.#late(procedure, options.timeoutMs, done.signal).then(answer.reject, ignore);
     try {
-      await answer.promise;
+      return await answer.promise;
     } finally {
       done.abort(ended);
       signal?.removeEventListener("abort", onAbort);
       giveUp();
     }
-    if (procedure === "domainGetXmlDesc") await xmlShare.begin();
-    return await answer.promise;
   }
 
   /** Resolves with the error of a call that has taken too long. */

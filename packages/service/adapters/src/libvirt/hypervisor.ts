@@ -73,6 +73,7 @@ import { systemClock } from "../system/system-clock.ts";
 import { withVlanOrigins, withoutTargetChoices } from "./target-choices.ts";
 import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./storage/checkpoints.ts";
 import { commonCpu, compareCpu, hostCpuOf, processorOf } from "./compare-cpu.ts";
+import { backgroundTurn } from "./background-turn.ts";
 import { withBusyCalls } from "./busy-calls.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
 import { openConsole } from "./guest/consoles.ts";
@@ -198,7 +199,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     }
   }
 
-  async describeVm(vm: VmId, signal: AbortSignal): Promise<VmDescription | undefined> {
+  async describeVm(vm: VmId, signal: AbortSignal, priority?: "background"): Promise<VmDescription | undefined> {
     const dom = domByUuid(vm);
     const doing = `describe VM ${vm}`;
     const askForJob = async (connection: Connection): Promise<JobKind> => await askJobOfAny(connection, dom, signal);
@@ -212,6 +213,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       );
     const xml = await this.#ifPresent(doing, "domainGetXmlDesc", { dom, flags: 0 }, signal);
     if (xml === undefined) return undefined;
+    if (priority === "background") await backgroundTurn();
     const document = parseXml(xml.xml);
     const domain = parseDomain(document);
     const args = { dom, needResults: 0, flags: 0 };

@@ -2,6 +2,7 @@ import { isInStandby, messageOf } from "@trunkline/model";
 import type { HostName, SilentHost, Snapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmDisks, World } from "@trunkline/ports";
+import { forEachHost } from "../concurrency/for-each-host.ts";
 import { stallTestOf } from "../facts/disks/stalled-storage.ts";
 import { poolsOn } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
@@ -21,30 +22,29 @@ export async function readStorage(
   const pools: HostPool[] = [];
   const disks = new Map<HostName, readonly VmDisks[]>();
   const silent: SilentHost[] = [];
-  const waiting = hosts.values();
-  const askOneByOne = async (): Promise<void> => {
-    for (const { name, reach, standby } of waiting) {
-      if (reach.kind === "unreachable") {
-        silent.push(
-          isInStandby({ reach, standby })
-            ? { host: name, why: "it is in standby", isInStandby: true }
-            : { host: name, why: reach.why },
-        );
-        continue;
-      }
-      const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
-      try {
-        const [own, used] = await Promise.all([
-          poolsOn(world, name, bounded),
-          world.hypervisor(name).vmDisks?.(bounded, stallTestOf(world.files(name), bounded)),
-        ]);
-        pools.push(...own);
-        if (used !== undefined) disks.set(name, used);
-      } catch (error) {
-        silent.push({ host: name, why: messageOf(error) });
-      }
+  await forEachHost(hosts, async ({ name, reach, standby }) => {
+    if (reach.kind === "unreachable") {
+      silent.push(
+        isInStandby({ reach, standby })
+          ? { host: name, why: "it is in standby", isInStandby: true }
+          : { host: name, why: reach.why },
+      );
+      return;
     }
-  };
-  await Promise.all(Array.from({ length: Math.min(sharedLimits.hostsAskedAtOnce, hosts.length) }, askOneByOne));
+    const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
+    try {
+      const answers = [
+        poolsOn(world, name, bounded),
+        Promise.resolve(world.hypervisor(name).vmDisks?.(bounded, stallTestOf(world.files(name), bounded))),
+      ] as const;
+      // The host counts as asked until both questions have ended.
+      await Promise.allSettled(answers);
+      const [own, used] = await Promise.all(answers);
+      pools.push(...own);
+      if (used !== undefined) disks.set(name, used);
+    } catch (error) {
+      silent.push({ host: name, why: messageOf(error) });
+    }
+  });
   return { pools, disks, silent: silent.toSorted((one, other) => (one.host < other.host ? -1 : 1)) };
 }

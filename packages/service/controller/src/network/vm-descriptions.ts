@@ -3,6 +3,8 @@ import type { PlacedVm } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import { forEachHost } from "../concurrency/for-each-host.ts";
+import { SharedWork } from "../concurrency/shared-work.ts";
 
 const limits = {
   /** Maximum number of known VMs of one host that a call reads again, oldest first. Each costs five calls to libvirt. */
@@ -32,7 +34,10 @@ const placeOf = ({ name, host, macs }: SeenVm): string => [name, host, ...macs].
 
 export class VmDescriptions {
   readonly #world: World;
-  #cached = new Map<VmId, Cached>();
+  readonly #cached = new Map<VmId, Cached>();
+  /** The latest question about each VM. An event removes it, so that its answer is not kept. */
+  readonly #asked = new Map<VmId, symbol>();
+  readonly #work = new SharedWork<Cached | undefined>();
 
   constructor(world: World) {
     this.#world = world;
@@ -41,6 +46,7 @@ export class VmDescriptions {
   /** Makes the next call read the VM again. */
   outdate(vm: VmId): void {
     this.#cached.delete(vm);
+    this.#asked.delete(vm);
   }
 
   async read(
@@ -48,38 +54,66 @@ export class VmDescriptions {
     signal: AbortSignal,
     refresh: keyof typeof limits.refreshedVms = "many",
   ): Promise<ActiveVms> {
-    const refreshed = limits.refreshedVms[refresh];
+    const { clock } = this.#world;
     const inState = (state: string) => snapshot.vms.filter(({ power, isLastSeen }) => power === state && !isLastSeen);
     // A migrating VM has a paused copy on its target, which the running copy replaces here.
     const active = [...new Map([...inState("paused"), ...inState("running")].map((vm) => [vm.id, vm])).values()];
-    const cached = new Map<VmId, Cached>();
+    const found = new Map<VmId, Cached>();
     for (const vm of active) {
-      const known = this.#cached.get(vm.id);
-      if (known?.place === placeOf(vm)) cached.set(vm.id, known);
+      const known = this.#known(vm);
+      if (known !== undefined) found.set(vm.id, known);
     }
-    this.#cached = cached;
+    for (const id of this.#cached.keys()) if (!found.has(id)) this.#cached.delete(id);
     const silent = new Map<string, string>();
-    await Promise.all(
-      [...Map.groupBy(active, ({ host }) => host)].map(async ([host, vms]) => {
-        const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
-        const ageOf = ({ id }: SeenVm): number => cached.get(id)?.readAtMs ?? 0;
-        const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
-        for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, refreshed)])
-          try {
-            const description = await this.#world.hypervisor(host).describeVm(vm.id, deadline);
-            if (description !== undefined)
-              cached.set(vm.id, { description, place: placeOf(vm), readAtMs: this.#world.clock.nowMs() });
-          } catch (error) {
-            if (!cached.has(vm.id)) silent.set(host, `the NICs of ${vm.name} are unknown: ${messageOf(error)}`);
-            if (deadline.aborted) break;
-          }
-      }),
-    );
+    const byHost = Map.groupBy(active, ({ host }) => host);
+    await forEachHost(byHost, async ([host, vms]) => {
+      const ageOf = ({ id }: SeenVm): number => found.get(id)?.readAtMs ?? 0;
+      const known = vms.filter(({ id }) => found.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
+      const due = [...vms.filter(({ id }) => !found.has(id)), ...known.slice(0, limits.refreshedVms[refresh])];
+      if (due.length === 0) return;
+      const deadline = AbortSignal.any([signal, clock.deadline(limits.hostMs)]);
+      for (const vm of due)
+        try {
+          const read = await this.#newerThan(found.get(vm.id), vm, deadline);
+          if (read !== undefined) found.set(vm.id, read);
+        } catch (error) {
+          if (!found.has(vm.id)) silent.set(host, `the NICs of ${vm.name} are unknown: ${messageOf(error)}`);
+          if (deadline.aborted) break;
+        }
+    });
     const hosts = new Map(active.map(({ name, host }) => [name, host]));
     const placed = active.flatMap(({ id, host }) => {
-      const vm = cached.get(id)?.description;
+      const vm = found.get(id)?.description;
       return vm === undefined ? [] : [{ vm, host }];
     });
-    return { vms: [...cached.values()].map(({ description }) => description), placed, hosts, silent };
+    return { vms: [...found.values()].map(({ description }) => description), placed, hosts, silent };
+  }
+
+  #known(vm: SeenVm): Cached | undefined {
+    const known = this.#cached.get(vm.id);
+    return known?.place === placeOf(vm) ? known : undefined;
+  }
+
+  /** Concurrent calls lack the same VMs after a start, and ask for each only once. */
+  async #newerThan(before: Cached | undefined, vm: SeenVm, signal: AbortSignal): Promise<Cached | undefined> {
+    const read = async (wanted: AbortSignal): Promise<Cached | undefined> => {
+      const known = this.#known(vm);
+      return before === undefined && known !== undefined ? known : await this.#describe(vm, wanted);
+    };
+    return await this.#work.ask(`${vm.id} ${placeOf(vm)}`, read, signal);
+  }
+
+  async #describe(vm: SeenVm, signal: AbortSignal): Promise<Cached | undefined> {
+    const question = Symbol(vm.name);
+    this.#asked.set(vm.id, question);
+    try {
+      const description = await this.#world.hypervisor(vm.host).describeVm(vm.id, signal, "background");
+      if (description === undefined) return undefined;
+      const read = { description, place: placeOf(vm), readAtMs: this.#world.clock.nowMs() };
+      if (this.#asked.get(vm.id) === question) this.#cached.set(vm.id, read);
+      return read;
+    } finally {
+      if (this.#asked.get(vm.id) === question) this.#asked.delete(vm.id);
+    }
   }
 }

@@ -8,8 +8,8 @@ import {
   find,
   findAll,
   numberParam,
-  parseDomain,
-  parseXml,
+  parseOnlyDisks,
+  readDisks,
   statsFlags,
   statsGroups,
 } from "@trunkline/libvirt";
@@ -17,6 +17,7 @@ import type { Connection } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { VmDisk, VmId } from "@trunkline/model";
 import { diskOf } from "./describe-disks.ts";
+import { backgroundTurn } from "../background-turn.ts";
 import { eachOf } from "../each-of.ts";
 import { xmlOf } from "./images-in-use.ts";
 import { mayBeArriving } from "../vm-descriptions.ts";
@@ -50,18 +51,17 @@ export async function openDisks(
   const found = await eachOf(vms, async (vm) => {
     const xml = await xmlOf(connection, vm, 0, signal).catch(() => undefined);
     signal.throwIfAborted();
-    const document = xml === undefined ? undefined : parseXml(xml);
+    await backgroundTurn();
+    const document = xml === undefined ? undefined : parseOnlyDisks(xml);
     // Only the XML of an active VM has an ID.
     if (document === undefined || attribute(document, "id") === undefined) return [];
-    return [[vm, parseDomain(document).disks.map(diskOf)] as const];
+    return [[vm, readDisks(find(document, "devices")).map(diskOf)] as const];
   });
   return new Map(found);
 }
 
-/** Parses only the disks, because this runs for every VM every minute. */
 function imagesIn(xml: string): readonly string[] {
-  const disks = xml.slice(xml.lastIndexOf("<devices>")).match(/<disk [\s\S]*?<\/disk>/g) ?? [];
-  return findAll(parseXml(`<devices>${disks.join("")}</devices>`), "disk").map((disk) => {
+  return findAll(find(parseOnlyDisks(xml), "devices"), "disk").map((disk) => {
     const source = find(disk, "source");
     return ["file", "dev", "name", "volume"].map((name) => attribute(source, name) ?? "").join("");
   });

@@ -4,10 +4,12 @@ import {
   imagePathsIn,
   listDomainsFlags,
   parseDomain,
+  parseOnlyDisks,
   parseStoragePool,
   parseStorageVolume,
   parseXml,
   pausedReason,
+  readDisks,
   remoteErrorCode,
   storagePoolState,
 } from "@trunkline/libvirt";
@@ -25,6 +27,7 @@ import type {
 } from "@trunkline/ports";
 import { sizesOf } from "./block-sizes.ts";
 import { diskOf, networkBackingOf } from "./describe-disks.ts";
+import { backgroundTurn } from "../background-turn.ts";
 import { eachOf } from "../each-of.ts";
 import { remoteCodeOf } from "../errors.ts";
 import { imagesInUse, imagesOf, resolveSource } from "./images-in-use.ts";
@@ -135,7 +138,8 @@ export async function vmDisksOf(
       return (await connection.call("domainGetXmlDesc", { dom, flags: 0 }, { signal })).xml;
     });
     if (xml === undefined) return [];
-    const disks = parseDomain(xml).disks.map(async (disk) => ({
+    await backgroundTurn();
+    const disks = readDisks(find(parseOnlyDisks(xml), "devices")).map(async (disk) => ({
       ...diskOf(disk),
       backing: await resolveSource(connection, disk.source, signal),
     }));

@@ -8,8 +8,9 @@ import { basename } from "node:path";
 import { known, unknown } from "@trunkline/migration";
 import type { DiskUsers, FileNeeds, Known } from "@trunkline/migration";
 import type { HostName, ImageObservation, NetworkBacking, VmId } from "@trunkline/model";
-import { noShell, sharedLimits } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 import type { Inode, World } from "@trunkline/ports";
+import { forEachHost } from "../../concurrency/for-each-host.ts";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { compareImages } from "./disk-compare.ts";
 import { isLocalType } from "./disk-place.ts";
@@ -100,15 +101,11 @@ async function usersOf(world: World, file: HostFile, ask: ImageSurvey, signal: A
     );
   };
   const hosts = new Set([file.host, ...world.inventory.hosts.map(({ name }) => name)]);
-  const waiting = [...hosts].entries();
   const found: DiskUsers[] = [];
-  const askOneByOne = async (): Promise<void> => {
-    for (const [at, host] of waiting) {
-      const users = await tryRead(askHost(host));
-      found[at] = users.known ? users.value : { vms: [], unasked: [{ host, why: users.why }] };
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(hosts.size, sharedLimits.hostsAskedAtOnce) }, askOneByOne));
+  await forEachHost([...hosts].entries(), async ([at, host]) => {
+    const users = await tryRead(askHost(host));
+    found[at] = users.known ? users.value : { vms: [], unasked: [{ host, why: users.why }] };
+  });
   return {
     vms: found.flatMap(({ vms }) => vms),
     unasked: found.flatMap(({ unasked }) => unasked),

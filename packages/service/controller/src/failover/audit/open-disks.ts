@@ -6,6 +6,7 @@ import { holdsMemory } from "@trunkline/model";
 import type { BackedUpVm, HostName, ImageObservation, Snapshot, VmDisk, VmId, VmObservation } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
+import { forEachHost } from "../../concurrency/for-each-host.ts";
 import { pathOf } from "../../facts/disks/disk-identity.ts";
 import { isWrittenTo } from "../../facts/disks/disk-place.ts";
 import { identifyFiles } from "../../facts/disks/identify-files.ts";
@@ -97,7 +98,8 @@ export class OpenDisks {
     const nowMs = this.#world.clock.nowMs();
     const due: Entry[] = [];
     for (const entry of this.#entries.values()) if (entry.dueMs <= nowMs && up.has(entry.copy.host)) due.push(entry);
-    const reads = [...Map.groupBy(due, ({ copy }) => copy.host)].map(async ([host, entries]) => {
+    const byHost = Map.groupBy(due, ({ copy }) => copy.host);
+    await forEachHost(byHost, async ([host, entries]) => {
       await this.#reading.get(host);
       if (!this.#reading.has(host))
         this.#reading.set(
@@ -106,7 +108,6 @@ export class OpenDisks {
         );
       await this.#reading.get(host);
     });
-    await Promise.all(reads);
   }
 
   async #readHost(host: HostName, entries: readonly Entry[], signal: AbortSignal): Promise<void> {
