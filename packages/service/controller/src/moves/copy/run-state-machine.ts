@@ -200,7 +200,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
           async (result) => {
             // The downtime limit cannot hold back a guest that writes no memory.
             for (const [why, need] of result?.kind === "performed" ? needs : [])
-              if (canGiveUp(state) && need.isInDoubt && (await need.isLost())) endCopy(why);
+              if (canGiveUp(state) && need.isInDoubt) {
+                observer.remark(`the switch-over waits for a test of the ${why} of ${request.target}`);
+                if (await need.isLost()) endCopy(why);
+              }
             if (result !== undefined) mailbox.put(result);
           },
           (error: unknown) => {

@@ -10,6 +10,8 @@ const limits = {
   pauseMs: 1_000,
   /** A test that takes longer delays the switch-over until it has a result. */
   lateMs: 1_000,
+  /** A busy host needs seconds for each test. So this multiple of its usual duration is added to `lateMs`. */
+  usualTimes: 2,
   /** Duration of an outage after which the migration is cancelled. Spanning tree may block a port for 50 s. */
   outageMs: 60_000,
 } as const;
@@ -30,6 +32,8 @@ export class TargetStorage implements TargetWatch {
   /** One image of each storage. */
   readonly #images: readonly DiskBacking[];
   readonly #lostSinceMs = new Map<DiskBacking, number>();
+  /** Durations of the last two tests, or 0 without success. The shorter one is the usual one, so that one stall excuses no second one. */
+  #lastMs: readonly number[] = [];
   #test: { readonly beganMs: number; readonly done: Promise<unknown> } | undefined;
 
   constructor(world: Pick<World, "files" | "clock">, { target, plan }: MoveRequest, disks: readonly VmDisk[]) {
@@ -44,7 +48,9 @@ export class TargetStorage implements TargetWatch {
   }
 
   get isInDoubt(): boolean {
-    return this.#lostSinceMs.size > 0 || this.#world.clock.nowMs() - (this.#test?.beganMs ?? Infinity) > limits.lateMs;
+    const usualMs = this.#lastMs.length === 0 ? 0 : Math.min(...this.#lastMs);
+    const runsMs = this.#world.clock.nowMs() - (this.#test?.beganMs ?? Infinity);
+    return this.#lostSinceMs.size > 0 || runsMs > limits.lateMs + limits.usualTimes * usualMs;
   }
 
   async isLost(): Promise<boolean> {
@@ -60,19 +66,22 @@ export class TargetStorage implements TargetWatch {
       await clock.sleep(limits.pauseMs, signal).catch(() => undefined);
       if (signal.aborted) return;
       const done = Promise.all(this.#images.map(async (image) => await this.#read(files, image, signal)));
-      this.#test = { beganMs: clock.nowMs(), done };
-      await done;
+      const beganMs = clock.nowMs();
+      this.#test = { beganMs, done };
+      const hasPassed = (await done).every(Boolean);
+      this.#lastMs = [...this.#lastMs, hasPassed ? clock.nowMs() - beganMs : 0].slice(-2);
       this.#test = undefined;
       if (clock.nowMs() - Math.min(...this.#lostSinceMs.values()) >= limits.outageMs) onOutage();
     }
   }
 
-  /** A test without a result leaves the last result in force. */
-  async #read(files: HostFiles, image: DiskBacking, signal: AbortSignal): Promise<void> {
+  /** A test without a result leaves the last result in force. @returns true if the storage has answered. */
+  async #read(files: HostFiles, image: DiskBacking, signal: AbortSignal): Promise<boolean> {
     const beganMs = this.#world.clock.nowMs();
     const answers = await storageAnswers(files, image, signal, "without error");
-    if (!answers.known) return;
+    if (!answers.known) return false;
     if (answers.value) this.#lostSinceMs.delete(image);
     else if (!this.#lostSinceMs.has(image)) this.#lostSinceMs.set(image, beganMs);
+    return answers.value;
   }
 }
