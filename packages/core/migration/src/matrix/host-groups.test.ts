@@ -66,3 +66,22 @@ test("silence of a host that listened at another time proves nothing", () => {
 test("two of 50 healthy hosts send, in one pass", () => {
   expect(play("a".repeat(50)).senders).toEqual([2]);
 });
+
+test.each([
+  ["no frame passes", false, true, true],
+  ["no frame passes, and the senders were late", false, false, true],
+  ["frames pass in one direction, and are lost in the other", true, true, true],
+  ["frames pass in one direction, and the other sender was late", true, false, false],
+])("the doubt about a host after one pass in which %s", (_case, isHeard, overlaps, isDoubtful) => {
+  const [source, target] = [hostName("h0"), hostName("h1")];
+  const members = [source, target].map((host, at) => ({ host, vms: 1 - at, isTagged: true, wasMissing: false }));
+  const heard = new Map([
+    [source, isHeard ? [target] : []],
+    [target, []],
+  ]);
+  const { doubtful, nextSenders } = hostGroups(members, [
+    { senders: [source, target], heard, overlap: () => overlaps },
+  ]);
+  expect(doubtful).toEqual(isDoubtful ? [target] : []);
+  expect(nextSenders).not.toEqual([]);
+});

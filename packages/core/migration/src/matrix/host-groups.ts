@@ -31,6 +31,8 @@ export interface HostGroups {
   /** Hosts that receive each other's frames. The first group is the network; the others are apart from it. */
   readonly groups: readonly (readonly HostName[])[];
   readonly missing: readonly HostName[];
+  /** Hosts that are apart. Omits those whose frames pass in one direction, while the other one is still untested. */
+  readonly doubtful: readonly HostName[];
   /** Empty if another pass would add nothing. */
   readonly nextSenders: readonly HostName[];
 }
@@ -44,6 +46,11 @@ export function hostGroups(members: readonly NetworkMember[], passes: readonly T
   const missing = others
     .flat()
     .filter((host) => passes.filter((pass) => isSilent(pass, host, main)).length >= limits.silences);
+  const doubtful = others
+    .flat()
+    .filter(
+      (host) => passes.some((pass) => isSilent(pass, host, main)) || !passes.some((pass) => links(pass, host, main)),
+    );
   const hasSent = (host: HostName): boolean => passes.some(({ senders }) => senders.includes(host));
   const receivers = groups.flat().filter((host) => passes.some(({ heard }) => (heard.get(host)?.length ?? 0) > 0));
   // A host that receives frames but has no group may be the only partner of their sender.
@@ -51,14 +58,14 @@ export function hostGroups(members: readonly NetworkMember[], passes: readonly T
     group.filter((host) => group.length === 1 && receivers.includes(host) && !hasSent(host)),
   );
   const isDone = main.length + missing.length === members.length && (main.length > 1 || groups.flat().every(hasSent));
-  if ((isDone && partners.length === 0) || members.length < 2) return { groups, missing, nextSenders: [] };
+  if ((isDone && partners.length === 0) || members.length < 2) return { groups, missing, doubtful, nextSenders: [] };
   const senders = [
     ...receivers.slice(0, limits.senders),
     ...partners.slice(0, limits.senders),
     ...groups.slice(0, limits.senders * (passes.length + 1)).flatMap((group) => group.slice(0, 1)),
     ...members.flatMap(({ host, isTagged }) => (isTagged ? [] : [host])),
   ];
-  return { groups, missing, nextSenders: [...new Set(senders)] };
+  return { groups, missing, doubtful, nextSenders: [...new Set(senders)] };
 }
 
 /** A single host comes after every group that works, however many VMs it has. */
@@ -80,6 +87,10 @@ function groupsOf(members: readonly NetworkMember[], passes: readonly TestPass[]
     .toSorted((one, other) => weightOf(other) - weightOf(one) || other.length - one.length)
     .map((group) => group.map(({ host }) => host));
 }
+
+/** True if a frame has passed between the host and the main group, in either direction. */
+const links = ({ heard }: TestPass, host: HostName, main: readonly HostName[]): boolean =>
+  main.some((other) => heard.get(host)?.includes(other) === true || heard.get(other)?.includes(host) === true);
 
 /** True if the pass shows that frames are lost between the host and the main group, in either direction. */
 function isSilent({ senders, heard, overlap }: TestPass, host: HostName, main: readonly HostName[]): boolean {

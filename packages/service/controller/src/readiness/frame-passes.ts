@@ -37,7 +37,7 @@ interface HostCapture extends Pick<Capture, "activeSenders"> {
   readonly frames: ReadonlySet<string>;
 }
 
-/** @param onDoubt is called before a further pass, for each host that has not been seen in a network so far. */
+/** @param onDoubt is called before a further pass, for each host that may have lost a network. */
 export async function exchangeUntilKnown(
   world: ExchangeWorld,
   networks: ReadonlyMap<string, readonly Member[]>,
@@ -50,8 +50,8 @@ export async function exchangeUntilKnown(
   const able = (members: readonly Member[]): readonly Member[] => members.filter(({ host }) => !failures.has(host));
   for (const seconds of limits.passesS) {
     const open = tests.flatMap(({ id, all, passes }) => {
-      const { nextSenders, groups } = hostGroups(able(all), passes);
-      if (passes.length > 0 && nextSenders.length > 0) for (const host of groups.slice(1).flat()) onDoubt?.(host);
+      const { nextSenders, doubtful } = hostGroups(able(all), passes);
+      if (passes.length > 0 && nextSenders.length > 0) for (const host of doubtful) onDoubt?.(host);
       const labels = new Map(nextSenders.map((host) => [host, labelOf(`${world.clock.timestamp()} ${host} ${id}`)]));
       return labels.size === 0 ? [] : [{ members: able(all), labels, passes }];
     });
