@@ -20,9 +20,14 @@ function snapshotOf(seconds: number, ...copies: readonly string[]): Snapshot {
   return { hosts: ["h1", "h2"].map((name) => ({ name, reach: reachOf(name) })), vms } as unknown as Snapshot;
 }
 
-function audit(record: object, snapshot: Snapshot, returning: readonly string[] = []): VmAudit {
+function audit(
+  record: object,
+  snapshot: Snapshot,
+  returning: readonly string[] = [],
+  moves: readonly object[] = [],
+): VmAudit {
   const records = [{ id: "vm", name: "vm1", ...record }];
-  const none = { restarts: [], moves: [], disksOf: () => [], isOff: () => false, isOffByOrder: () => false };
+  const none = { restarts: [], moves, disksOf: () => [], isOff: () => false, isOffByOrder: () => false };
   return auditVms({ ...none, snapshot, records, returning: new Set(returning) } as unknown as AuditFacts);
 }
 
@@ -62,4 +67,18 @@ test("a first copy that shuts down beside a paused one is lost only if its host 
   };
   expect(auditAfter(0, 30)).toMatchObject([noFindings, noFindings, { down: [{ host: "h1", pausedOn: "h2" }] }]);
   expect(auditAfter(0, 130)).toMatchObject([noFindings, noFindings, noFindings]);
+});
+
+test.each([
+  ["h1 shutoff crashed", "h2 paused starting-up", [{ host: "h1", cause: "crash" }]],
+  ["h1 shutoff crashed", "h2 shutoff failed", [{ host: "h1", cause: "crash" }]],
+  ["h1 shutoff crashed", "a silent target", []],
+  ["h1 shutoff crashed", "h2 paused migration", []],
+  ["h1 shutoff crashed", "h2 running migrated", []],
+  ["h1 shutoff shutdown", "h2 paused starting-up", []],
+  ["h1 running booted", "h2 paused starting-up", []],
+])("a migrating VM with %s and %s is down only if its memory is lost", (source, target, down) => {
+  const moves = [{ vm: "vm", source: "h1", target: "h2" }];
+  const snapshot = target.startsWith("h2") ? snapshotOf(0, source, target) : snapshotOf(0, source);
+  expect(audit({ host: "h1", power: "running" }, snapshot, [], moves).down).toMatchObject(down);
 });

@@ -21,7 +21,7 @@ import type {
   VmObservation,
   VmRestart,
 } from "@trunkline/model";
-import { isLeftByMove, ran } from "../stops.ts";
+import { isLeftByMove, isStartingUp, ran } from "../stops.ts";
 import { sharedDisks } from "./disk-writers.ts";
 import type { WrittenDisk } from "./disk-writers.ts";
 
@@ -127,11 +127,18 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     const isBack = reach.kind === "up" && returning.has(host) && !moving.has(vm);
     const isAwaited = waiting.has(vm) || (isBack && !snapshot.vms.some(isShutDown));
     if (secondCopy?.stoppedAt !== undefined && reach.kind === "up" && !returning.has(host)) return [];
+    // The record stays as it was until the migration has ended, and the target's QEMU may need minutes to start.
+    const hasCrashed =
+      moving.has(vm) &&
+      ran(record) &&
+      moves.some((move) => move.vm === vm && reaches.get(move.target)?.kind === "up") &&
+      active.every(isStartingUp) &&
+      snapshot.vms.some((copy) => copy.id === vm && copy.host === host && copy.reason === "crashed");
     // The record follows the paused copy when the host of the first one fails.
     const found: Pick<DownVm, "cause" | "since"> | undefined =
       second?.host === record.host
         ? { cause: "host", since: null }
-        : causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited });
+        : causeOf(record, { silence: isSilent ? reach : undefined, isLeft, isAwaited, hasCrashed });
     if (found === undefined) return [];
     const place = found.cause === "migration" ? (active[0]?.host ?? host) : (crashedOn ?? host);
     const paused = second === undefined ? {} : { pausedOn: second.host };
@@ -155,14 +162,17 @@ interface Circumstances {
   readonly isLeft: boolean;
   /** The VM waits for its restart, or its host has just returned without it. */
   readonly isAwaited: boolean;
+  /** The VM has crashed on the source of a migration, and the target has none of its memory. */
+  readonly hasCrashed: boolean;
 }
 
 function causeOf(
   record: LastSeenVm,
-  { silence, isLeft, isAwaited }: Circumstances,
+  { silence, isLeft, isAwaited, hasCrashed }: Circumstances,
 ): Pick<DownVm, "cause" | "since"> | undefined {
   const { stop } = record;
   if (stop?.cause === "crash" || stop?.cause === "unknown") return { cause: stop.cause, since: stop.at };
+  if (hasCrashed) return { cause: "crash", since: null };
   if (silence !== undefined && (ran(record) || stop !== undefined)) return { cause: "silent", since: silence.since };
   if (stop?.cause === "host") return { cause: "host", since: stop.at };
   if (isLeft) return { cause: "migration", since: null };
