@@ -205,7 +205,8 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     const database = lab.plan.bridges.find(({ node }) => node.name === "sw1")?.databaseSocket;
     const allow = (vlans: string): void =>
       void execFileSync("ovs-vsctl", [`--db=unix:${database}`, "set", "port", `p-${target}`, `trunks=${vlans}`]);
-    const command = migrate("--rate", "100M", "--mode", "precopy", "--max-downtime", "2s");
+    // A compressed copy would outrun the guest, and then end although its switch-over is held back.
+    const command = migrate("--rate", "100M", "--mode", "precopy", "--max-downtime", "2s", "--transport", "plain");
     await command.says(copyIsUnderWay);
     allow("5,10,20");
     try {
