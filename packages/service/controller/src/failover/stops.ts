@@ -47,6 +47,8 @@ const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
   "migrated-away": "planned",
 };
 
+export const isCrashed = ({ reason }: Pick<VmSummary, "reason">): boolean => causes[reason] === "crash";
+
 /** Returns the cause of the stop and the recent crashes of a VM that is now off. */
 export function afterStop(before: LastSeenVm, { host, reason, at }: HeardEnd): Pick<LastSeenVm, "stop" | "crashes"> {
   const { stop, crashes } = before;

@@ -72,6 +72,7 @@ test("a first copy that shuts down beside a paused one is lost only if its host 
 test.each([
   ["h1 shutoff crashed", "h2 paused starting-up", [{ host: "h1", cause: "crash" }]],
   ["h1 shutoff crashed", "h2 shutoff failed", [{ host: "h1", cause: "crash" }]],
+  ["h1 shutoff failed", "h2 paused starting-up", [{ host: "h1", cause: "crash" }]],
   ["h1 shutoff crashed", "a silent target", []],
   ["h1 shutoff crashed", "h2 paused migration", []],
   ["h1 shutoff crashed", "h2 running migrated", []],

@@ -21,7 +21,7 @@ import type {
   VmObservation,
   VmRestart,
 } from "@trunkline/model";
-import { isLeftByMove, isStartingUp, ran } from "../stops.ts";
+import { isCrashed, isLeftByMove, isStartingUp, ran } from "../stops.ts";
 import { sharedDisks } from "./disk-writers.ts";
 import type { WrittenDisk } from "./disk-writers.ts";
 
@@ -99,7 +99,7 @@ function maybeDoubledVms({ snapshot, records, isOff, isOffByOrder }: AuditFacts)
   });
 }
 
-/** A boot erases libvirt's reason, so a VM that has one of these did not stop with its host. */
+/** libvirt forgets stop reasons when its host boots. So a VM with one of these stopped while its host was running. */
 const reasonsOfLiveHost: ReadonlySet<PowerReason> = new Set(["shutdown", "saved", "destroyed"]);
 
 function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
@@ -127,13 +127,13 @@ function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
     const isBack = reach.kind === "up" && returning.has(host) && !moving.has(vm);
     const isAwaited = waiting.has(vm) || (isBack && !snapshot.vms.some(isShutDown));
     if (secondCopy?.stoppedAt !== undefined && reach.kind === "up" && !returning.has(host)) return [];
-    // The record stays as it was until the migration has ended, and the target's QEMU may need minutes to start.
+    // The record shows a crash only after the migration, which can take minutes. So look at the copy on the source.
     const hasCrashed =
       moving.has(vm) &&
       ran(record) &&
       moves.some((move) => move.vm === vm && reaches.get(move.target)?.kind === "up") &&
       active.every(isStartingUp) &&
-      snapshot.vms.some((copy) => copy.id === vm && copy.host === host && copy.reason === "crashed");
+      snapshot.vms.some((copy) => copy.id === vm && copy.host === host && isCrashed(copy));
     // The record follows the paused copy when the host of the first one fails.
     const found: Pick<DownVm, "cause" | "since"> | undefined =
       second?.host === record.host
