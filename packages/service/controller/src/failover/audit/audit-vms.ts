@@ -99,7 +99,7 @@ function maybeDoubledVms({ snapshot, records, isOff, isOffByOrder }: AuditFacts)
   });
 }
 
-/** libvirt forgets stop reasons when its host boots. So a VM with one of these stopped while its host was running. */
+/** Stop reasons that rule out a host failure as the cause. libvirt does not keep them when the host reboots. */
 const reasonsOfLiveHost: ReadonlySet<PowerReason> = new Set(["shutdown", "saved", "destroyed"]);
 
 function downVms(copies: Copies, facts: AuditFacts): readonly DownVm[] {
