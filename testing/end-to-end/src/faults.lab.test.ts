@@ -14,12 +14,13 @@ import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import type { Ended } from "./testing/command.fixture.ts";
 import {
   expectRunsOnceOn,
   hasSentAll,
+  letCopyEnd,
   runningCopies,
   setTrap,
   stateOn,
@@ -38,6 +39,9 @@ const slowRate = ["--rate", "20M", "--mode", "precopy"];
 /** Output of virsh for VIR_DOMAIN_PAUSED_MIGRATION. */
 const pausedForTheSwitch = "paused (migrating)";
 const copyIsUnderWay = /round [1-9]/;
+/** A compressed copy would outrun the guest, and then end although its switch-over is held back. */
+const heldCopy = ["--rate", "100M", "--mode", "precopy", "--max-downtime", "2s", "--transport", "plain"];
+const switchOverIsHeld = /round (?:[4-9]|\d\d)/;
 
 describe.skipIf(!isRoot)("a migration with a fault", () => {
   const state = mkdtempSync(join(tmpdir(), "tl-faults-"));
@@ -104,6 +108,18 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     await trap.disarm();
     await until(async () => (await stateOn(lab, target, vm)) === "none");
     return await newestMove();
+  }
+
+  async function withoutStorageOnTarget(work: () => Promise<void>): Promise<void> {
+    const database = lab.plan.bridges.find(({ node }) => node.name === "sw1")?.databaseSocket;
+    const allow = (vlans: string): void =>
+      void execFileSync("ovs-vsctl", [`--db=unix:${database}`, "set", "port", `p-${target}`, `trunks=${vlans}`]);
+    allow("5,10,20");
+    try {
+      await work();
+    } finally {
+      allow("5,10,20,30");
+    }
   }
 
   const reportIn = ({ json }: Ended): MoveReport => json as MoveReport;
@@ -202,22 +218,34 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
   });
 
   test.each(["for good", "for a while"])("the target loses its storage %s during the copy", async (howLong) => {
-    const database = lab.plan.bridges.find(({ node }) => node.name === "sw1")?.databaseSocket;
-    const allow = (vlans: string): void =>
-      void execFileSync("ovs-vsctl", [`--db=unix:${database}`, "set", "port", `p-${target}`, `trunks=${vlans}`]);
-    // A compressed copy would outrun the guest, and then end although its switch-over is held back.
-    const command = migrate("--rate", "100M", "--mode", "precopy", "--max-downtime", "2s", "--transport", "plain");
+    const command = migrate(...heldCopy);
     await command.says(copyIsUnderWay);
-    allow("5,10,20");
-    try {
-      await (howLong === "for good" ? command.ended : command.says(/round (?:[4-9]|\d\d)/));
+    await withoutStorageOnTarget(async () => {
+      await (howLong === "for good" ? command.ended : command.says(switchOverIsHeld));
       expect(await stateOn(lab, source, vm)).toMatch(/^running/);
-    } finally {
-      allow("5,10,20,30");
-    }
+    });
     const { outcome, failure } = reportIn(await command.ended);
     expect(failure?.code ?? outcome).toBe(howLong === "for good" ? "move.storage-lost" : "completed");
     await expectRunsOnceOn(lab, howLong === "for good" ? source : target, vm);
+  });
+
+  test("the copy ends while the target has no storage, and the guest continues on the source", async () => {
+    const onPause = vi.fn<() => void>();
+    const trap = await setTrap(lab, source, "suspended", onPause);
+    const command = migrate(...heldCopy);
+    await command.says(copyIsUnderWay);
+    await withoutStorageOnTarget(async () => {
+      await command.says(switchOverIsHeld);
+      await letCopyEnd(lab, source, vm);
+      await command.ended;
+    });
+    await trap.disarm();
+    const { runsOn, failure } = reportIn(await command.ended);
+    expect(onPause).toHaveBeenCalled();
+    // The guard acts first if no test of the storage has failed yet.
+    expect(["move.storage-lost", "move.pause-limit"]).toContain(failure?.code);
+    expect(runsOn).toBe(source);
+    await expectRunsOnceOn(lab, source, vm);
   });
 
   test("row 4: the target's libvirtd is killed during the copy", async () => {

@@ -59,6 +59,11 @@ export async function hasSentAll(lab: Lab, host: string, vm: string): Promise<bo
   return (JSON.parse(stdout) as { return: { status?: string } }).return.status === "completed";
 }
 
+/** Raises the downtime limit, so that a copy ends although it is held back, as that of an idle guest can. */
+export async function letCopyEnd(lab: Lab, host: string, vm: string): Promise<void> {
+  await run("virsh", ["-c", uriOf(lab, host), "migrate-setmaxdowntime", vm, "2000"], { timeout: toolMs });
+}
+
 /** Processes in the network namespace of the client, such as probes that a killed command has left. */
 export async function clientProcesses(lab: Lab): Promise<readonly string[]> {
   const [client] = lab.plan.clients;
