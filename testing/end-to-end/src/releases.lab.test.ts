@@ -87,7 +87,7 @@ describe.runIf(process.getuid?.() === 0)("hosts of three releases", () => {
     for (const id of ids) {
       const { report } = await service.endOf(id);
       const against = report?.checks.filter(({ severity }) => severity === "block");
-      expect([against, report?.outcome, report?.runsOn]).toEqual([[], "completed", target]);
+      expect([against, report?.outcome, report?.failure, report?.runsOn]).toEqual([[], "completed", null, target]);
       expect(report?.evidence.filter(({ rule }) => rule === "stored-definition")).toEqual([]);
     }
     expect(mostAtOnce(service.events, new Set(ids))).toBe(vms.length);
