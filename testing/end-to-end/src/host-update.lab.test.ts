@@ -18,6 +18,11 @@ const state = mkdtempSync(join(tmpdir(), "tl-update-"));
 const homes = { kvm1: ["app1", "app2"], kvm2: ["app3", "app4"], kvm3: ["app5", "app6"] } as const;
 const hosts = Object.keys(homes);
 const vms = Object.values(homes).flat();
+/**
+ * Only the VMs of kvm2 have two possible targets. Without a rule, the measured load decides between them, and it changes
+ * between the dry run and the host's turn.
+ */
+const preferredHosts = { app3: ["kvm2", "kvm3"], app4: ["kvm2", "kvm1"] } as const;
 /** The first lab of a machine builds the other releases. */
 const buildMs = 3_600_000;
 const runMs = 1_800_000;
@@ -41,8 +46,8 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
   let run: UpdateRun;
   let qemuBefore: readonly string[];
 
-  async function update(...words: readonly string[]): Promise<unknown> {
-    const line = ["host", "update", ...words, "--json", "--state", state];
+  async function trunkline(...words: readonly string[]): Promise<unknown> {
+    const line = [...words, "--json", "--state", state];
     const { exitCode, json, stdout, stderr } = await new RunningCommand(line, {}, [], runMs).ended;
     if (exitCode !== 0) throw new Error(`${stdout}${stderr}`);
     return json;
@@ -51,7 +56,7 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
   /** On a busy machine, the first checks of a controller may take longer than a request. */
   async function dryRun(words: readonly string[] = [], attempts = 5): Promise<UpdatePlan> {
     try {
-      return ((await update("run", "--dry-run", ...words)) as { plan: UpdatePlan }).plan;
+      return ((await trunkline("host", "update", "run", "--dry-run", ...words)) as { plan: UpdatePlan }).plan;
     } catch (error) {
       if (attempts === 1 || !String(error).includes("repeat the dry run")) throw error;
       return await dryRun(words, attempts - 1);
@@ -82,6 +87,8 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
     for (const [home, own] of Object.entries(homes))
       await Promise.all(own.map(async (vm) => await lab.migrateVm(vm, home)));
     service = await startService({ state, args: ["--lab", name] });
+    for (const [vm, preferred] of Object.entries(preferredHosts))
+      await trunkline("rule", "add", "on", vm, vm, "--should", "--host", ...preferred);
   }, buildMs);
 
   afterAll(async () => {
@@ -103,7 +110,7 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
         await session.echoed();
       });
       try {
-        const updated = update("run").finally(() => abortController.abort());
+        const updated = trunkline("host", "update", "run").finally(() => abortController.abort());
         [{ run }] = (await Promise.all([updated, ...clients])) as [{ run: UpdateRun }];
       } finally {
         for (const session of sessions) session.close();
@@ -140,13 +147,9 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
     expect(run.hosts.map(({ host, packages }) => [host, packages.length])).toEqual(
       plan.hosts.map(({ host, updates }) => [host, updates]),
     );
-    for (const { host, vms: leaving } of plan.hosts) {
-      const ways = leaving.map(({ name: vm }) => processesOf(vm).map((one) => one.host));
-      const shown = leaving.map(({ target }) => [host, target, host]);
-      console.info(`${host}: planned ${shown.join(" ")}, migrated ${ways.join(" ")}`);
-      // The VMs are equal, so their load at the host's turn decides which of them gets which target.
-      expect(ways.map(String).toSorted()).toEqual(shown.map(String).toSorted());
-    }
+    for (const { host, vms: leaving } of plan.hosts)
+      for (const { name: vm, target } of leaving)
+        expect([vm, ...processesOf(vm).map((one) => one.host)]).toEqual([vm, host, target, host]);
     expect(plan.hosts.flatMap((host) => host.vms)).toHaveLength(vms.length);
     const planned = plan.hosts.map(({ qemu }, at) => qemu?.to ?? qemuBefore[at]);
     expect(await qemuVersions()).toEqual(planned);
