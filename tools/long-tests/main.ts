@@ -1,6 +1,6 @@
 /**
  * Runs the parts of `./test long` in two lanes: one part with real time limits at a time on the whole machine, and
- * simulations on the processors that remain idle.
+ * simulations on the processors that remain idle. With --quick REVISION, runs `./test changed` instead.
  *
  * ./test installs and builds first, and passes the reasons to skip tests in NO_LAB and NO_BROWSER. This program writes
  * its counts and failures into the folder REPORTS.
@@ -14,10 +14,19 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { countRun, failuresOf, readText } from "../repo-checks/count-tests.ts";
 import type { Counts } from "../repo-checks/count-tests.ts";
-import { isTypeScript, readFiles } from "../repo-checks/repository.ts";
+import { isTypeScript, listFiles, readFiles } from "../repo-checks/repository.ts";
 import { affectedParts, filesOf, isManifest } from "./changes.ts";
-import { isSimulation, namesOf, parseFailedSeeds, parseParts, partsNamed, testNameOf } from "./parts.ts";
+import {
+  isSimulation,
+  namesOf,
+  parseFailedSeeds,
+  parseParts,
+  parseSeedSubjects,
+  partsNamed,
+  testNameOf,
+} from "./parts.ts";
 import type { FailedSeed, Part, Step } from "./parts.ts";
+import { quickCheck } from "./quick-check.ts";
 import { aligned, resultTable, sumOf } from "./results.ts";
 import type { PartResult } from "./results.ts";
 
@@ -45,13 +54,14 @@ const git = (...words: readonly string[]): string =>
   execFileSync("git", ["-c", `safe.directory=${process.cwd()}`, ...words], { encoding: "utf8", stdio: "pipe" }).trim();
 
 async function main(): Promise<void> {
-  const options = { list: { type: "boolean" }, changed: { type: "string" } } as const;
+  const options = { list: { type: "boolean" }, changed: { type: "string" }, quick: { type: "string" } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interruption.abort());
+  if (values.quick !== undefined) return writeCounts(await checkChanges(values.quick));
   const parts = chooseParts(positionals, values.changed);
   if (parts.length === 0) say("The changes affect none of these parts.");
   if (values.list === true) return say(aligned(parts.map(listRow)));
 
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interruption.abort());
   const results: PartResult[] = [];
   const runLane = async (isIdle: boolean): Promise<void> => {
     for (const part of parts.filter(({ steps }) => steps.some(isSimulation) === isIdle))
@@ -61,20 +71,59 @@ async function main(): Promise<void> {
   const errors = lanes.flatMap((lane) => (lane.status === "rejected" ? [countOne(String(lane.reason), false)] : []));
   const names = parts.map(({ name }) => name);
   say(`\n${resultTable(names, results)}\n`);
-  const { passed, failed, skipped } = sumOf([...results.map(({ counts }) => counts), ...errors]);
+  writeCounts([...results.map(({ counts }) => counts), ...errors]);
+}
+
+function writeCounts(counts: readonly Counts[]): void {
+  const { passed, failed, skipped } = sumOf(counts);
   writeFileSync(join(REPORTS, "long-counts"), `${passed} ${failed} ${skipped}`);
+}
+
+const changedSince = (revision: string): readonly string[] =>
+  [
+    git("diff", "-z", "--name-only", "--no-renames", "--end-of-options", revision, "--"),
+    git("ls-files", "-z", "--others", "--exclude-standard"),
+  ].flatMap((listing) => listing.split("\0").filter((path) => path !== ""));
+
+async function checkChanges(revision: string): Promise<readonly Counts[]> {
+  const list = readList("failed-seeds.list");
+  const { sources, unitTests, seeds } = quickCheck({
+    changed: changedSince(revision),
+    existing: listFiles(),
+    failedSeeds: parseFailedSeeds(list),
+    subjects: parseSeedSubjects(list),
+  });
+  say(`Since ${revision}: ${sources.length} sources, ${unitTests.length} test files, ${seeds.length} failed seeds`);
+  const tool = async (title: string, ...words: readonly string[]): Promise<Counts> =>
+    countOne(title, (await run(["npx", "--no-install", ...words])) === 0);
+  const counts = [await tool("types (tsc -b)", "tsc", "-b")];
+  if (sources.length > 0)
+    counts.push(
+      await tool("lint (oxlint)", "oxlint", "--type-aware", "--deny-warnings", ...sources),
+      await tool("format (oxfmt)", "oxfmt", "--check", ...sources),
+    );
+  if (unitTests.length > 0) counts.push(await vitest("unit", unitTests, { TRUNKLINE_SEED: TRUNKLINE_SEED ?? "1" }));
+  const { properties = [], scenarios = [] } = Object.groupBy(seeds, ({ test }) =>
+    test === "properties" ? "properties" : "scenarios",
+  );
+  for (const { seed, cases = "" } of properties)
+    counts.push(await vitest("unit", cases.split(","), { TRUNKLINE_SEED: String(seed) }));
+  if (scenarios.length === 0) return counts;
+  // One build is faster than a start from source for each seed.
+  if ((await run(["npm", "run", "--silent", "build:program"])) !== 0) return [...counts, countOne("build", false)];
+  const waiting = scenarios.values();
+  await onEachProcessor(async () => {
+    for (const failed of waiting) counts.push(await playScenario(replayOf(failed)));
+  });
+  return counts;
 }
 
 function chooseParts(names: readonly string[], revision: string | undefined): readonly Part[] {
   const all = parseParts(readList("long-tests.list"));
   const named = names.length === 0 ? all : partsNamed(all, names);
   if (revision === undefined) return named;
-  const changed = [
-    git("diff", "-z", "--name-only", "--no-renames", "--end-of-options", revision, "--"),
-    git("ls-files", "-z", "--others", "--exclude-standard"),
-  ].flatMap((listing) => listing.split("\0").filter((path) => path !== ""));
   const sources = readFiles((path) => isTypeScript(path) || isManifest(path));
-  const affected = new Set(affectedParts(all, changed, sources).flatMap(({ steps }) => steps));
+  const affected = new Set(affectedParts(all, changedSince(revision), sources).flatMap(({ steps }) => steps));
   return named.filter(({ steps }) => steps.some((step) => affected.has(step)));
 }
 
@@ -180,20 +229,26 @@ const installer = (list: string, name: string): readonly string[] => [
 
 async function simulate(scenario: string, failed: readonly FailedSeed[], first: number, minutes: number) {
   const counts: Counts[] = [];
-  const play = async (options: string): Promise<void> => {
-    const command = `simulate ${scenario} ${options}`;
-    say(`== trunkline ${command}`);
-    const exitCode = await run([...atIdlePriority, ...program, ...command.split(" ")]);
-    counts.push(countOne(`trunkline ${command}`, exitCode === 0));
-  };
   const waiting = failed.values();
-  const processes = Array.from({ length: availableParallelism() }, async (_, at) => {
-    // Plays one seed. With "--seeds 1", the command would also print the whole log.
-    for (const { seed } of waiting) await play(`--seed ${seed} --seeds 2 --within 0`);
-    await play(`--seed ${first + at * seedsPerProcess} --seeds ${seedsPerProcess} --within ${Math.ceil(minutes * 60)}`);
+  await onEachProcessor(async (at) => {
+    for (const one of waiting) counts.push(await playScenario(replayOf(one), atIdlePriority));
+    const seeds = `--seed ${first + at * seedsPerProcess} --seeds ${seedsPerProcess}`;
+    counts.push(await playScenario(`${scenario} ${seeds} --within ${Math.ceil(minutes * 60)}`, atIdlePriority));
   });
-  await Promise.all(processes);
   return sumOf(counts);
+}
+
+/** Plays one seed. With "--seeds 1", the command would also print the whole log. */
+const replayOf = ({ test, seed }: FailedSeed): string => `${test} --seed ${seed} --seeds 2 --within 0`;
+
+async function playScenario(words: string, prefix: readonly string[] = []): Promise<Counts> {
+  say(`== trunkline simulate ${words}`);
+  const exitCode = await run([...prefix, ...program, "simulate", ...words.split(" ")]);
+  return countOne(`trunkline simulate ${words}`, exitCode === 0);
+}
+
+async function onEachProcessor(work: (at: number) => Promise<void>): Promise<void> {
+  await Promise.all(Array.from({ length: availableParallelism() }, async (_, at) => await work(at)));
 }
 
 async function drawProperties(files: readonly string[], failed: readonly FailedSeed[], first: number, minutes: number) {

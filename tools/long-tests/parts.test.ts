@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { isTypeScript, readFiles, repositoryRoot } from "../repo-checks/repository.ts";
 import { filesOf } from "./changes.ts";
-import { parseFailedSeeds, parseParts, partsNamed, testNameOf } from "./parts.ts";
+import { parseFailedSeeds, parseParts, parseSeedSubjects, partsNamed, testNameOf } from "./parts.ts";
 
 const parts = parseParts(`# [comment]
 [disks] moves of disks
@@ -57,7 +57,8 @@ describe("the lists of the repository", () => {
     const sources = readFiles((path) => isTypeScript(path) || path.endsWith(".md"));
     const files = steps.flatMap((step) => filesOf(step, sources));
     expect(files.filter((path) => !existsSync(join(repositoryRoot, path)))).toEqual([]);
-    const subjects = listed.flatMap((part) => part.subjects).filter((subject) => subject !== "*");
+    const ofSeeds = [...parseSeedSubjects(read("failed-seeds.list")).values()].flat();
+    const subjects = [...listed.flatMap((part) => part.subjects), ...ofSeeds].filter((subject) => subject !== "*");
     expect(subjects.filter((subject) => !sources.some(({ path }) => `/${path}`.includes(subject)))).toEqual([]);
   });
 

@@ -54,10 +54,15 @@ export function parseParts(list: string): readonly Part[] {
 }
 
 export const parseFailedSeeds = (list: string): readonly FailedSeed[] =>
-  wordsByLine(list).map(([test = "", seed = "", cases]) => {
+  wordsByLine(list).flatMap(([test = "", seed = "", cases]) => {
+    if (test === "subjects") return [];
     if (!/^\d+$/.test(seed)) throw new Error(`The seed "${seed}" of ${test} is not a whole number.`);
     return { test, seed: Number(seed), cases };
   });
+
+/** Returns for each scenario of failed-seeds.list the parts of the paths whose change replays its seeds. */
+export const parseSeedSubjects = (list: string): ReadonlyMap<string, readonly string[]> =>
+  new Map(wordsByLine(list).flatMap(([first, test = "", ...paths]) => (first === "subjects" ? [[test, paths]] : [])));
 
 export const isSimulation = ({ kind }: Step): boolean => kind === "simulate";
 

@@ -12,7 +12,7 @@ export const repositoryRoot = join(import.meta.dirname, "../..");
 
 const LISTING_BYTES_MAX = 16 * 1024 * 1024;
 
-function listFiles(): readonly string[] {
+export function listFiles(): readonly string[] {
   // Git rejects a clone that belongs to another user (in containers, or with sudo). Listing its files is safe.
   const options = ["-c", `safe.directory=${repositoryRoot}`];
   const listing = execFileSync("git", [...options, "ls-files", "-z", "--cached", "--others", "--exclude-standard"], {

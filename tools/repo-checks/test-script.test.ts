@@ -206,6 +206,23 @@ test("lists the long parts without installing anything, and runs only the named 
   expect(runTest("long", "everything")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("long --list") });
 });
 
+test("checks types, lint and the tests beside a changed file, and replays the failed seeds of its subject", () => {
+  const changed = "packages/core/migration/src/settle/settle.ts";
+  machine.command("git", `case "$3 $5" in diff*) printf ${changed} ;; *--cached) exec /usr/bin/git "$@" ;; esac`);
+  expect(runTest("changed").exitCode).toBe(0);
+  expect(machine.lines("log")).toEqual(
+    expect.arrayContaining([
+      "npx tsc -b",
+      `npx oxlint --type-aware --deny-warnings ${changed}`,
+      expect.stringMatching(/vitest run --project unit .* \S+\/settle\/settle.test.ts$/),
+      "simulate crash-anywhere --seed 211 --seeds 2 --within 0",
+    ]),
+  );
+  machine.set("breaks", "tsc", "oxlint");
+  setReport("unit", 1, "failed");
+  expect(runTest("changed")).toMatchObject({ exitCode: 1, lastLine: expect.stringContaining(" 3 failed") });
+});
+
 test("all long parts together run each listed file", () => {
   const list = readFileSync(join(repositoryRoot, "tools/long-tests/long-tests.list"), "utf8");
   const filesIn = (text: string) => text.match(/\S+\.test\.ts/g)?.toSorted();
