@@ -36,7 +36,7 @@ describe("commands load only the packages that they need", () => {
     (command) => {
       const loaded = loadedBy("run-program", `commands/${command}`);
       expect(loaded).toContain("commander");
-      for (const heavy of ["zod", "yaml", "fastify", "libsql", "kysely", "libvirt", "simulator"])
+      for (const heavy of ["zod", "yaml", "fastify", "kysely", "libvirt", "simulator"])
         expect(loaded).not.toContain(heavy);
     },
   );
@@ -44,12 +44,12 @@ describe("commands load only the packages that they need", () => {
   it("shell completion loads only the client of a running controller", () => {
     const loaded = loadedBy("completion/answer-shell");
     expect(loaded).toContain("api");
-    for (const heavy of ["commander", "zod", "yaml", "libsql"]) expect(loaded).not.toContain(heavy);
+    for (const heavy of ["commander", "zod", "yaml", "kysely"]) expect(loaded).not.toContain(heavy);
   });
 
   it("serve loads the controller, but no simulator", () => {
     const loaded = loadedBy("run-program", "commands/serve");
-    expect(loaded).toEqual(expect.arrayContaining(["fastify", "libsql", "kysely", "libvirt"]));
+    expect(loaded).toEqual(expect.arrayContaining(["fastify", "kysely", "libvirt"]));
     for (const apparatus of ["simulator", "scenarios", "crash-runs"]) expect(loaded).not.toContain(apparatus);
   });
 });

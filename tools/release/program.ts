@@ -1,5 +1,5 @@
 /**
- * Bundles the program for releases, as ES modules with all dependencies except libsql, which contains native code.
+ * Bundles the program for releases, as ES modules with all dependencies.
  *
  * Each command loads only the chunks that it needs; packages/interfaces/cli/src/command-groups.ts defines them. Releases have the
  * same folders as the repository, so that modules find their files.
@@ -57,7 +57,6 @@ export const bundleProgram = async (): Promise<RolldownBuild> =>
       "lab-power": "testing/lab/src/power/main.ts",
     },
     platform: "node",
-    external: ["libsql"],
     resolve: { conditionNames: ["source", "node"] },
     plugins: [constants, moduleUrls],
     // An import that is missing during the build would also be missing in the release.

@@ -18,19 +18,6 @@ const port = 8440;
 
 /** Node, and the commands with which the controller examines its network. */
 const programs = [process.execPath, "/bin/ip", "/bin/ping"];
-/** The built program, and libsql with its dependencies, which is not part of the bundle. */
-const folders = [
-  "dist/program",
-  "node_modules/libsql",
-  "node_modules/@libsql/linux-x64-gnu",
-  "node_modules/@neon-rs/load",
-  "node_modules/detect-libc",
-].map((folder) => join(root, folder));
-
-/** libsql's native library uses SSE4, which the lab's emulated processor does not have. */
-const sse4 = ["ssse3", "sse4.1", "sse4.2", "popcnt"]
-  .map((feature) => `<feature policy="require" name="${feature}"/>`)
-  .join("");
 
 /** Replaces the guest's first program, and starts that one too. If the controller ends, the kernel panics and the VM ends. */
 const firstProgram = `#!/bin/busybox sh
@@ -62,7 +49,7 @@ export async function startControllerVm(lab: Lab, name: string, host: string): P
   // The kernel unpacks one archive after the other; files of the second replace those of the first.
   await run("sh", ["-c", `(cat "$1"; cd "$2" && find . | cpio --quiet -o -H newc) > "$3"`, "sh", plain, folder, whole]);
   const definition = join(lab.plan.folder, `${name}-controller.xml`);
-  writeFileSync(definition, lab.domainXml(name).replace(plain, whole).replace("<model>qemu64</model>", `$&${sse4}`));
+  writeFileSync(definition, lab.domainXml(name).replace(plain, whole));
   await virsh(lab, host, "destroy", name);
   await virsh(lab, host, "create", definition);
 
@@ -81,10 +68,9 @@ export async function startControllerVm(lab: Lab, name: string, host: string): P
 
 /** Copies everything to the same paths as on this machine. */
 async function copyProgram(folder: string): Promise<void> {
-  const native = join(root, "node_modules/@libsql/linux-x64-gnu/index.node");
-  const { stdout } = await run("ldd", [...programs, native]);
+  const { stdout } = await run("ldd", programs);
   const libraries = new Set(stdout.match(/\/\S+(?= \()/g));
-  await run("cp", ["-rL", "--parents", ...programs, ...libraries, ...folders, folder]);
+  await run("cp", ["-rL", "--parents", ...programs, ...libraries, join(root, "dist/program"), folder]);
 }
 
 /** @returns the file of a self-signed certificate for the address. */

@@ -50,16 +50,6 @@ async function ask(options: ExamineOptions, deadlineMs = 2_000): Promise<Readonl
   return new Map(findings.map((finding) => [finding.name, finding]));
 }
 
-it.each([
-  ["sse sse2 pni", [{ name: "processor", state: "missing", isNeeded: true }]],
-  ["sse sse2 pni sse4_1", [{ name: "store", state: "ok" }]],
-])("the store is opened only on a processor with SSE4.1: %s", async (flags, expected) => {
-  const cpuInfo = `processor\t: 0\nflags\t\t: ${flags}\n`;
-  const machine = { nodeVersion: "26.0.0", toolFolders: [], isRoot: false, kvmDevice: folder, cpuInfo };
-  const findings = await examine({ state: state(), inventory: join(folder, "none.yaml") }, machine);
-  expect(findings.filter(({ name }) => name === "processor" || name === "store")).toMatchObject(expected);
-});
-
 describe("the state folder", () => {
   it("that does not exist is accepted, and is not created", async () => {
     const found = await ask({ state: join(folder, "a/b/c") });

@@ -23,7 +23,7 @@ import { areas, askAll } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import { compareUuids, compareVersions, examineHost, processorQuestions } from "./hosts.ts";
 import { leaseQuestions } from "./leases.ts";
-import { machineQuestions, processorProblem } from "./machine.ts";
+import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
 import { managerQuestions } from "./managers.ts";
 import { powerQuestions } from "./power.ts";
@@ -43,8 +43,6 @@ export async function examine(
   machine: Machine,
   deadlineMs: number = limits.doctorQuestionMs,
 ): Promise<readonly Finding[]> {
-  const processor = processorProblem(machine);
-  if (processor !== undefined) return [processor, ...(await askAll(machineQuestions(machine), deadlineMs))];
   const { findings: configFindings, resolved } = withConfig(options);
   const added = await addedHosts(resolved);
   const { findings: inventoryFindings, inventory } = await findInventory(

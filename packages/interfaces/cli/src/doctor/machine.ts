@@ -11,8 +11,6 @@ export interface Machine {
   readonly toolFolders: readonly string[];
   readonly isRoot: boolean;
   readonly kvmDevice: string;
-  /** Text of /proc/cpuinfo. Absent on other processors than x86-64, and on systems without this file. */
-  readonly cpuInfo?: string;
 }
 
 /** First 20.x release in which require() of an ES module needs no flag. Same as "engines" in package.json. */
@@ -60,21 +58,6 @@ export function machineQuestions(machine: Machine): readonly Question[] {
     { area: "lab", name: "rights", ask: async (signal) => [await rightsFinding(machine, signal)] },
     { area: "lab", name: "kvm", ask: async () => [await kvmFinding(machine)] },
   ];
-}
-
-/** The native library of SQLite ends the process with SIGILL on a processor without SSE4.1. */
-export function processorProblem({ cpuInfo = "" }: Machine): Finding | undefined {
-  const flags = /^flags\s*:(.*)$/m.exec(cpuInfo)?.[1]?.split(" ");
-  if (flags === undefined || flags.includes("sse4_1")) return undefined;
-  return {
-    area: "machine",
-    name: "processor",
-    isNeeded: true,
-    state: "missing",
-    message: "the processor lacks SSE4.1, so the store and the hosts were not checked",
-    consequence: 'commands that use a store file can crash with "Illegal instruction"',
-    fix: "if this machine is a VM, give it the CPU mode host-model, or the model Nehalem or newer",
-  };
 }
 
 function nodeFinding(running: string): Finding {

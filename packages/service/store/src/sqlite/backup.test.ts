@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import Database from "libsql";
+import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { initialState } from "@trunkline/migration";
 import { backUpStore } from "./backup.ts";
@@ -225,7 +225,7 @@ describe("restoring a backup", () => {
 });
 
 function make(path: string, ...statements: readonly string[]): void {
-  const database = new Database(path);
+  const database = new DatabaseSync(path, { defensive: false });
   for (const statement of statements) database.exec(statement);
   database.close();
 }

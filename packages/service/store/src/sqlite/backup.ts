@@ -4,10 +4,10 @@
  */
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import type Database from "libsql";
+import type { DatabaseSync } from "node:sqlite";
 import { TrunklineError } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import { attempt, openReadOnly, openWritable, quoted, storeFailed } from "./connection.ts";
+import { attempt, openReadOnly, openWritable, storeFailed } from "./connection.ts";
 import { inspectFile } from "./schema.ts";
 
 export interface BackupOptions {
@@ -32,7 +32,7 @@ export const noStore = (path: string): TrunklineError =>
     hint: "Set the state folder with --state.",
   });
 
-export async function backUp(database: Database.Database, path: string, at: string): Promise<void> {
+export async function backUp(database: DatabaseSync, path: string, at: string): Promise<void> {
   reserve(path);
   try {
     copyTo(database, `${path}.part`, at);
@@ -46,15 +46,14 @@ export async function backUp(database: Database.Database, path: string, at: stri
 }
 
 /** Writes a copy without a lease and replaces an existing file. */
-export function copyTo(database: Database.Database, path: string, at: string): void {
+export function copyTo(database: DatabaseSync, path: string, at: string): void {
   rmSync(path, { force: true });
   closeSync(openSync(path, "wx", 0o600));
-  database.exec(`vacuum into ${quoted(path)}`);
+  database.prepare("vacuum into ?").run(path);
   const copy = openWritable(path);
   try {
-    // Clears the lease, which still names the original's process. `exec` leaves no open statement, which would keep the
-    // file open.
-    copy.exec(`update lease set pid = 0, started = '', command = command || ' (copied ' || ${quoted(at)} || ')'`);
+    // Clears the lease, which still names the original's process.
+    copy.prepare("update lease set pid = 0, started = '', command = command || ' (copied ' || ? || ')'").run(at);
   } finally {
     copy.close();
   }

@@ -2,8 +2,8 @@
  * Synchronous connection to an SQLite database. Transactions cannot overlap within a process, because they never yield
  * to other code.
  */
-import { pathToFileURL } from "node:url";
-import Database from "libsql";
+import { DatabaseSync } from "node:sqlite";
+import type { SQLInputValue, StatementSync } from "node:sqlite";
 import type { Compilable } from "kysely";
 import { InvariantError, TrunklineError, assert, messageOf } from "@trunkline/model";
 
@@ -14,10 +14,10 @@ const limits = {
 export const inMemory = ":memory:";
 
 export class Connection {
-  readonly #database: Database.Database;
-  readonly #statements = new Map<string, Database.Statement>();
+  readonly #database: DatabaseSync;
+  readonly #statements = new Map<string, StatementSync>();
 
-  constructor(database: Database.Database) {
+  constructor(database: DatabaseSync) {
     this.#database = database;
   }
 
@@ -36,7 +36,7 @@ export class Connection {
   run(query: Compilable): number {
     return attempt("written", () => {
       const { statement, values } = this.#prepare(query);
-      return statement.run(...values).changes;
+      return Number(statement.run(...values).changes);
     });
   }
 
@@ -46,29 +46,30 @@ export class Connection {
   }
 
   close(): void {
-    if (!this.#database.open) return;
+    if (!this.#database.isOpen) return;
     this.#statements.clear();
     this.#database.close();
   }
 
-  #prepare(query: Compilable): { readonly statement: Database.Statement; readonly values: unknown[] } {
+  #prepare(query: Compilable): { readonly statement: StatementSync; readonly values: SQLInputValue[] } {
     const { sql: text, parameters } = query.compile();
-    // libsql 0.5.29 crashes on boolean values (src/statement.rs: "not yet implemented: bool").
-    for (const value of parameters)
+    const values = parameters.map((value) => {
       assert(value === null || typeof value === "string" || typeof value === "number", `no SQL value: ${typeof value}`);
+      return value;
+    });
     const known = this.#statements.get(text);
     const statement = known ?? this.#database.prepare(text);
     if (known === undefined) this.#statements.set(text, statement);
-    return { statement, values: [...parameters] };
+    return { statement, values };
   }
 }
 
-export const openWritable = (path: string): Database.Database => new Database(path, { timeout: limits.storeBusyMs });
+export const openWritable = (path: string): DatabaseSync => new DatabaseSync(path, { timeout: limits.storeBusyMs });
 
-export const openReadOnly = (path: string): Database.Database =>
-  new Database(`${pathToFileURL(path).href}?mode=ro`, { timeout: limits.storeBusyMs });
+export const openReadOnly = (path: string): DatabaseSync =>
+  new DatabaseSync(path, { readOnly: true, timeout: limits.storeBusyMs });
 
-export function inTransaction<T>(database: Database.Database, work: () => T): T {
+export function inTransaction<T>(database: DatabaseSync, work: () => T): T {
   attempt("written", () => database.exec("begin immediate"));
   try {
     const result = work();
@@ -77,12 +78,10 @@ export function inTransaction<T>(database: Database.Database, work: () => T): T 
   } catch (error) {
     // SQLite may already have rolled back, for example on a full disk (sqlite.org/lang_transaction.html, "Response To
     // Errors").
-    if (database.inTransaction) database.exec("rollback");
+    if (database.isTransaction) database.exec("rollback");
     throw error;
   }
 }
-
-export const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 export function attempt<T>(verb: "opened" | "read" | "written" | "copied", work: () => T): T {
   try {
@@ -102,9 +101,24 @@ export function storeFailed(what: string, cause: unknown): Error {
   });
 }
 
-function codeOf(cause: unknown): string | null {
-  const code: unknown = cause instanceof Error && "code" in cause ? cause.code : undefined;
-  return typeof code === "string" && code !== "" ? code : null;
+/** Names of the primary result codes that have a cause outside the program (sqlite.org/rescode.html). */
+const resultCodes: Readonly<Record<number, string>> = {
+  5: "SQLITE_BUSY",
+  8: "SQLITE_READONLY",
+  10: "SQLITE_IOERR",
+  11: "SQLITE_CORRUPT",
+  13: "SQLITE_FULL",
+  14: "SQLITE_CANTOPEN",
+  26: "SQLITE_NOTADB",
+};
+
+/** Returns the name of SQLite's result code, or the code of a system error. */
+export function codeOf(cause: unknown): string | null {
+  if (!(cause instanceof Error)) return null;
+  // The lowest byte of an extended result code is its primary code.
+  if ("errcode" in cause && typeof cause.errcode === "number")
+    return resultCodes[cause.errcode & 0xff] ?? "SQLITE_ERROR";
+  return "code" in cause && typeof cause.code === "string" && cause.code !== "" ? cause.code : null;
 }
 
 function hintFor(code: string | null): { readonly hint?: string } {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type Database from "libsql";
+import type { DatabaseSync } from "node:sqlite";
 import { initialState, step } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import { moveId } from "@trunkline/model";
@@ -18,7 +18,7 @@ const started = step(queued, { kind: "start" }).state;
 const bulky: MoveState = { phase: "completed", alarm: null, note: "x".repeat(3_000) };
 
 let folder: StoreFolder;
-let database: Database.Database;
+let database: DatabaseSync;
 let access: SqliteAccess;
 let journal: SqlJournal;
 let events: SqlEventLog;
@@ -56,7 +56,7 @@ describe("a store that cannot grow", () => {
       hint: expect.stringContaining("Free some space") as string,
     });
     expect(written).toBeGreaterThan(1);
-    expect(database.inTransaction).toBe(false);
+    expect(database.isTransaction).toBe(false);
 
     expect(await journal.transitions(id)).toHaveLength(written);
     expect(await events.range()).toEqual({ oldest: 1, newest: written });

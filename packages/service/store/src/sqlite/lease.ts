@@ -6,8 +6,8 @@
  */
 import { existsSync } from "node:fs";
 import { TrunklineError } from "@trunkline/model";
-import type Database from "libsql";
-import { attempt, openReadOnly, quoted } from "./connection.ts";
+import type { DatabaseSync } from "node:sqlite";
+import { attempt, openReadOnly } from "./connection.ts";
 import { startTimeOf } from "./process-start.ts";
 import { versionOf } from "./schema.ts";
 
@@ -38,7 +38,7 @@ export function journalHolder(path: string): Holder | undefined {
   }
 }
 
-export function refuseHeld(database: Database.Database, path: string): void {
+export function refuseHeld(database: DatabaseSync, path: string): void {
   const holder = livingHolder(database);
   if (holder === undefined) return;
   const { pid, command, since, url } = holder;
@@ -55,7 +55,7 @@ export function refuseHeld(database: Database.Database, path: string): void {
 }
 
 /** Must run in a transaction, after `refuseHeld`. @returns the previous holder. */
-export function takeLease(database: Database.Database, at: string): LastHolder | null {
+export function takeLease(database: DatabaseSync, at: string): LastHolder | null {
   const last = leaseOf(database);
   attempt("written", () =>
     database
@@ -67,29 +67,30 @@ export function takeLease(database: Database.Database, at: string): LastHolder |
   return { pid, command, since: last.since ?? null, releasedAt: last.released_at ?? null };
 }
 
-export function announce(database: Database.Database, url: string): void {
+export function announce(database: DatabaseSync, url: string): void {
   attempt("written", () => database.prepare("update lease set url = ? where id = 1").run(url));
 }
 
-export function releaseLease(database: Database.Database, at: string): void {
+export function releaseLease(database: DatabaseSync, at: string): void {
   attempt("written", () => database.prepare("update lease set released_at = ?, url = null where id = 1").run(at));
 }
 
 /**
  * Takes the lease before the file is replaced, and merges the write-ahead log into the file. Works with every schema
- * version. Uses only `exec`, because libsql keeps the file open until all statements are garbage-collected.
+ * version.
  * @param check runs inside the transaction, with its own connection. The writer is closed in any case.
  */
-export function seizeLease(writer: Database.Database, check: () => void): void {
-  const lease = [process.pid, quoted(startTimeOf(process.pid) ?? ""), quoted(process.argv.slice(2).join(" "))];
+export function seizeLease(writer: DatabaseSync, check: () => void): void {
   try {
     writer.exec("begin immediate");
     check();
-    writer.exec(`insert or replace into lease (id, pid, started, command) values (1, ${lease.join(", ")})`);
+    writer
+      .prepare("insert or replace into lease (id, pid, started, command) values (1, ?, ?, ?)")
+      .run(process.pid, startTimeOf(process.pid) ?? "", process.argv.slice(2).join(" "));
     writer.exec("commit");
     writer.exec("pragma wal_checkpoint(truncate)");
   } finally {
-    if (writer.inTransaction) writer.exec("rollback");
+    if (writer.isTransaction) writer.exec("rollback");
     writer.close();
   }
 }
@@ -104,7 +105,7 @@ interface Lease {
   readonly url?: string | null;
 }
 
-function livingHolder(database: Database.Database): Holder | undefined {
+function livingHolder(database: DatabaseSync): Holder | undefined {
   const lease = leaseOf(database);
   if (lease === undefined || typeof lease.released_at === "string") return undefined;
   const { pid, command, since, url, started } = lease;
@@ -112,7 +113,7 @@ function livingHolder(database: Database.Database): Holder | undefined {
   return { pid, command, ...(since ? { since } : {}), ...(url ? { url } : {}) };
 }
 
-function leaseOf(database: Database.Database): Lease | undefined {
+function leaseOf(database: DatabaseSync): Lease | undefined {
   return attempt("read", () => {
     const isThere = database.prepare("select 1 from sqlite_schema where type = 'table' and name = 'lease'").all();
     if (isThere.length === 0) return undefined;

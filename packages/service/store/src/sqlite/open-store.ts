@@ -8,7 +8,7 @@
  */
 import { closeSync, existsSync, openSync } from "node:fs";
 import { dirname } from "node:path";
-import type Database from "libsql";
+import type { DatabaseSync } from "node:sqlite";
 import { TrunklineError } from "@trunkline/model";
 import type { Clock, Store } from "@trunkline/ports";
 import { giveToFolderOwner, makeFolder } from "@trunkline/config";
@@ -52,11 +52,11 @@ export async function openStore(options: StoreOptions): Promise<OpenStore> {
 
 class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
   readonly lastHolder: LastHolder | null;
-  readonly #database: Database.Database;
+  readonly #database: DatabaseSync;
   readonly #connection: Connection;
   readonly #options: StoreOptions;
 
-  constructor(database: Database.Database, connection: Connection, options: StoreOptions, isSuccessor: boolean) {
+  constructor(database: DatabaseSync, connection: Connection, options: StoreOptions, isSuccessor: boolean) {
     const { clock, path, readOnly = false } = options;
     super(new SqliteAccess(connection, clock, readOnly), options.keptEvents);
     this.#database = database;
@@ -117,7 +117,7 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
 }
 
 /** Upgrades the schema and takes the lease. For an heir, the lease already names this process. */
-function takeOwnership(database: Database.Database, path: string, at: string, isSuccessor: boolean): LastHolder | null {
+function takeOwnership(database: DatabaseSync, path: string, at: string, isSuccessor: boolean): LastHolder | null {
   const check = (): void => {
     if (!isSuccessor) refuseHeld(database, path);
   };
@@ -128,7 +128,7 @@ function takeOwnership(database: Database.Database, path: string, at: string, is
   });
 }
 
-function openToWrite(path: string): Database.Database {
+function openToWrite(path: string): DatabaseSync {
   try {
     if (path !== inMemory) {
       makeFolder(dirname(path));
@@ -147,7 +147,7 @@ function openToWrite(path: string): Database.Database {
   }
 }
 
-function openToRead(path: string): Database.Database {
+function openToRead(path: string): DatabaseSync {
   if (path === inMemory || !existsSync(path)) return emptyStore();
   const { version, isEmpty } = inspectFile(path);
   if (isEmpty) return emptyStore();
@@ -158,7 +158,7 @@ function openToRead(path: string): Database.Database {
   return attempt("opened", () => openReadOnly(path));
 }
 
-function emptyStore(): Database.Database {
+function emptyStore(): DatabaseSync {
   const database = openWritable(inMemory);
   migrate(database, inMemory, () => undefined);
   return database;

@@ -4,7 +4,7 @@
  * (sqlite.org/wal.html). A separate file would not do, because the other program would take its space once it is deleted.
  */
 import { statSync, statfsSync } from "node:fs";
-import type Database from "libsql";
+import type { DatabaseSync } from "node:sqlite";
 
 const limits = {
   /** Free pages in the database. The log grows to the same size, which is twice its size at a checkpoint. */
@@ -13,7 +13,7 @@ const limits = {
   freeShare: 1 / 4,
 } as const;
 
-export function reserveSpace(database: Database.Database, path: string): void {
+export function reserveSpace(database: DatabaseSync, path: string): void {
   const pragma = (name: string): number =>
     (database.prepare(`pragma ${name}`).all()[0] as Record<string, number>)[name] ?? 0;
   const { bavail, bsize } = statfsSync(path);

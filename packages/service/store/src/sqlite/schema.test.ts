@@ -1,7 +1,7 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
-import Database from "libsql";
+import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { initialState } from "@trunkline/migration";
 import { moveId, vmId } from "@trunkline/model";
@@ -28,6 +28,7 @@ const firstSchema = [
 /** Releases up to this version stored definitions without the identity of their disks. */
 const versionBeforeDisks = 15;
 const versionBeforeDiskMoves = 20;
+const releasedVersions = [6, 15, 24, 25, 26];
 
 let folder: StoreFolder;
 beforeEach(() => {
@@ -39,7 +40,7 @@ afterEach(() => {
 });
 
 function writeFirstVersion(): void {
-  const database = new Database(folder.path);
+  const database = new DatabaseSync(folder.path);
   for (const statement of firstSchema) database.exec(statement);
   const add = database.prepare("insert into move values (?, ?, ?, ?, ?, ?, ?)");
   const follow = database.prepare("insert into transition (move_id, at, event, state) values (?, ?, ?, ?)");
@@ -92,7 +93,7 @@ describe("the schema of the store", () => {
   it("keeps definitions of a release that did not identify disks", async () => {
     const vm = "6f1d9d1e-1111-4222-8333-abcdefabcdef";
     const kept = { vm, name: "web", host: "h1", readAt: "now", xml: "<domain/>", isAutostarted: true, lacks: [] };
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     for (const [at, statements] of migrations.slice(0, versionBeforeDisks).entries())
       for (const statement of [...statements, `pragma user_version = ${at + 1}`]) database.exec(statement);
     const packed = gzipSync(JSON.stringify(kept)).toString("base64");
@@ -106,7 +107,7 @@ describe("the schema of the store", () => {
   });
 
   it("adds disk moves to a store of a release that had none", async () => {
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     for (const [at, statements] of migrations.slice(0, versionBeforeDiskMoves).entries())
       for (const statement of [...statements, `pragma user_version = ${at + 1}`]) database.exec(statement);
     database.exec("insert into batch (id, is_over, batch) values ('b1', 0, '{}')");
@@ -120,7 +121,7 @@ describe("the schema of the store", () => {
   });
 
   it.each([6, 15])("merges the tables of version %i that describe hosts into one record per host", async (version) => {
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     for (const [at, statements] of migrations.slice(0, version).entries())
       for (const statement of [...statements, `pragma user_version = ${at + 1}`]) database.exec(statement);
     const add = (table: string, record: { readonly host: string }): void =>
@@ -179,17 +180,40 @@ describe("the schema of the store", () => {
     const [, awake] = await store.intents.hostRecords();
     expect(awake).not.toHaveProperty("evacuation");
     await store.close();
-    const merged = new Database(folder.path);
+    const merged = new DatabaseSync(folder.path);
     const left =
       "select name from sqlite_schema where name in ('evacuation','quarantine','standby','failure','power_trust')";
     expect(merged.prepare(left).all()).toEqual([]);
     merged.close();
   });
 
+  it.each(releasedVersions)(
+    "opens version %i with the records that are only in its write-ahead log",
+    async (version) => {
+      const running = folder.file("running.db");
+      const database = new DatabaseSync(running, { enableForeignKeyConstraints: false });
+      database.exec("pragma journal_mode = wal");
+      for (const [at, statements] of migrations.slice(0, version).entries())
+        for (const statement of [...statements, `pragma user_version = ${at + 1}`]) database.exec(statement);
+      database.exec("pragma wal_checkpoint(truncate)");
+      database.exec(`insert into host values ('h1', '{"name":"h1"}')`);
+      // The small cache makes SQLite write the pages of the open transaction to the log.
+      database.exec("pragma cache_size = 1; begin");
+      database.exec("insert into host values ('uncommitted', hex(randomblob(200000)))");
+      // The copies are what a killed process leaves behind.
+      for (const suffix of ["", "-wal"]) copyFileSync(`${running}${suffix}`, `${folder.path}${suffix}`);
+      database.close();
+
+      const store = await openStore({ path: folder.path, clock: frozenClock });
+      expect(await store.intents.hosts()).toEqual([{ name: "h1" }]);
+      await store.close();
+    },
+  );
+
   it("keeps the foreign keys between its tables", async () => {
     writeFirstVersion();
     await (await openStore({ path: folder.path, clock: frozenClock })).close();
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     expect(database.prepare("pragma foreign_key_check").all()).toEqual([]);
     expect(() => database.exec("insert into transition (move_id, at, state) values ('nobody', '', '')")).toThrow(
       /FOREIGN KEY/,
@@ -252,7 +276,7 @@ describe("the schema of the store", () => {
   });
 
   it("is empty or complete for a reader while another process creates it", () => {
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     database.exec("pragma journal_mode = wal");
     const exec = database.exec.bind(database);
     const seen = new Set<string>();
@@ -260,7 +284,6 @@ describe("the schema of the store", () => {
       exec(source);
       const { version, isEmpty } = inspectFile(folder.path);
       seen.add(isEmpty ? "empty" : `version ${version}`);
-      return database;
     };
     migrate(database, folder.path, () => undefined);
     database.close();
@@ -269,7 +292,7 @@ describe("the schema of the store", () => {
 
   it("is recognized even if another process is just creating the store", async () => {
     await (await openStore({ path: folder.path, clock: frozenClock })).close();
-    const database = new Database(folder.path);
+    const database = new DatabaseSync(folder.path);
     const version = versionOf(database, folder.path);
     const prepare = database.prepare.bind(database);
     let isNew = true;
@@ -284,7 +307,7 @@ describe("the schema of the store", () => {
 });
 
 function make(path: string, ...statements: readonly string[]): void {
-  const database = new Database(path);
+  const database = new DatabaseSync(path);
   for (const statement of statements) database.exec(statement);
   database.close();
 }

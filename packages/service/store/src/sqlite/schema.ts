@@ -5,9 +5,9 @@
  * Version 0 is an empty file, or a journal from before schema versions.
  */
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type Database from "libsql";
+import type { DatabaseSync } from "node:sqlite";
 import { mergeHostTables } from "../sql/merge-host-tables.ts";
-import { Connection, inTransaction, openReadOnly, storeFailed } from "./connection.ts";
+import { Connection, codeOf, inTransaction, openReadOnly, storeFailed } from "./connection.ts";
 import { runSteps } from "./sqlite-access.ts";
 
 /** "trnk" in the file header identifies a store of Trunkline (sqlite.org/fileformat.html, offset 68). */
@@ -161,7 +161,7 @@ export const nextVersion = (version: number): number =>
   version === 0 ? newestVersion : Math.min(version + 1, newestVersion);
 
 /** Upgrades the schema. @param check runs inside each transaction and may throw. */
-export function migrate(database: Database.Database, path: string, check: () => void): void {
+export function migrate(database: DatabaseSync, path: string, check: () => void): void {
   // Allows replacing tables with references (sqlite.org/lang_altertable.html, "Making Other Kinds Of Table Schema
   // Changes").
   database.exec("pragma foreign_keys = off");
@@ -178,14 +178,14 @@ export function migrate(database: Database.Database, path: string, check: () => 
   database.exec("pragma foreign_keys = on");
 }
 
-function advance(database: Database.Database, version: number): void {
+function advance(database: DatabaseSync, version: number): void {
   for (const statement of migrations[version] ?? []) database.exec(statement);
   if (version + 1 === hostStateVersion) runSteps(new Connection(database), mergeHostTables());
   database.exec(`pragma user_version = ${version + 1}`);
 }
 
 /** @throws store.foreign for other files, other programs' databases and newer versions. */
-export function versionOf(database: Database.Database, path: string): number {
+export function versionOf(database: DatabaseSync, path: string): number {
   const { application_id: owner, user_version: version } = headerOf(database, path);
   if (owner === applicationId && version >= 1 && version <= newestVersion) return version;
   if (owner === applicationId && version > newestVersion)
@@ -218,7 +218,7 @@ export const isNewest = (version: number): boolean => version === newestVersion;
 
 const firstTables: ReadonlySet<string> = new Set(["move", "transition", "lease", "sqlite_sequence"]);
 
-function openToInspect(path: string): Database.Database {
+function openToInspect(path: string): DatabaseSync {
   try {
     return openReadOnly(path);
   } catch (cause) {
@@ -226,21 +226,20 @@ function openToInspect(path: string): Database.Database {
   }
 }
 
-function headerOf(database: Database.Database, path: string): { application_id: number; user_version: number } {
+function headerOf(database: DatabaseSync, path: string): { application_id: number; user_version: number } {
   try {
     const [row] = database
       .prepare("select application_id, user_version from pragma_application_id, pragma_user_version")
       .all() as { application_id: number; user_version: number }[];
     if (row !== undefined) return row;
   } catch (cause) {
-    const isNoDatabase = cause instanceof Error && "code" in cause && cause.code === "SQLITE_NOTADB";
-    if (!isNoDatabase) throw storeFailed(`the store ${path} could not be read`, cause);
+    if (codeOf(cause) !== "SQLITE_NOTADB") throw storeFailed(`the store ${path} could not be read`, cause);
     throw new TrunklineError("store.foreign", `${path} is not an SQLite file (${messageOf(cause)})`, { cause });
   }
   throw new TrunklineError("store.failed", `the header of ${path} could not be read`);
 }
 
-function tablesOf(database: Database.Database): readonly string[] {
+function tablesOf(database: DatabaseSync): readonly string[] {
   const rows = database.prepare("select name from sqlite_schema where type = 'table'").all() as { name: string }[];
   return rows.map(({ name }) => name);
 }
