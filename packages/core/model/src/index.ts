@@ -82,3 +82,4 @@ export * from "./problems.ts";
 export * from "./drill-vm.ts";
 export * from "./text/actor-text.ts";
 export * from "./hosts/migration-settings.ts";
+export * from "./timeline.ts";

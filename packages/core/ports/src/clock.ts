@@ -1,3 +1,6 @@
+import { calendar } from "@trunkline/model";
+import type { Timeline } from "@trunkline/model";
+
 /**
  * Time source. `nowMs` never runs backwards. `sleep` rejects with the signal's reason when aborted. `deadline` does not
  * keep the process alive.
@@ -5,8 +8,16 @@
 export interface Clock {
   /** Milliseconds on a monotonic scale, with fractions. */
   nowMs(): number;
-  /** Wall-clock time, ISO 8601 in UTC. */
+  /** Time of day, ISO 8601 in UTC. It can step, so only `timelineOf` and `msSince` calculate with it. */
   timestamp(): string;
+  /** Set by `steadyClock`. */
+  readonly timeline?: Timeline;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   deadline(ms: number): AbortSignal;
 }
+
+export const timelineOf = (clock: Pick<Clock, "timeline">): Timeline => clock.timeline ?? calendar;
+
+/** Returns the monotonic time since the clock gave this timestamp. */
+export const msSince = (clock: Pick<Clock, "timeline" | "timestamp">, at: string): number =>
+  timelineOf(clock).msBetween(at, clock.timestamp());

@@ -1,5 +1,6 @@
 export * from "./alarm-sender.ts";
 export * from "./clock.ts";
+export * from "./steady-clock.ts";
 export * from "./disk-jobs.ts";
 export type * from "./drill-guests.ts";
 export * from "./evpn-switch.ts";
