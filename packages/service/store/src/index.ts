@@ -4,6 +4,7 @@ export type { Leader } from "./postgres/lease.ts";
 export { openPostgres } from "./postgres/open-postgres.ts";
 export type { PostgresStore } from "./postgres/open-postgres.ts";
 export { backUpStore } from "./sqlite/backup.ts";
+export { refuseDamagedStore } from "./sqlite/damage.ts";
 export { journalHolder } from "./sqlite/lease.ts";
 export type { Holder, LastHolder } from "./sqlite/lease.ts";
 export { openStore } from "./sqlite/open-store.ts";

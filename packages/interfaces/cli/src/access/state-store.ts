@@ -13,6 +13,7 @@ import type { Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
 import { journalPath, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
+import { refuseLostStore } from "./lost-store.ts";
 
 export type Database = NonNullable<ServiceConfig["store"]>;
 
@@ -39,8 +40,10 @@ export function databaseOf(folder: string): Database | undefined {
 
 export async function openStateStore(options: GlobalOptions, readOnly: boolean): Promise<StateStore> {
   const database = databaseOf(stateFolder(options));
-  if (database === undefined) return await openStore({ path: journalPath(options), clock: systemClock, readOnly });
-  return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly });
+  if (database !== undefined)
+    return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly });
+  refuseLostStore(journalPath(options));
+  return await openStore({ path: journalPath(options), clock: systemClock, readOnly });
 }
 
 /** Store for read-only commands: drops audit entries and stored answers. */

@@ -3,7 +3,8 @@ import { access, stat, statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { systemClock } from "@trunkline/adapters";
 import { databaseClient } from "@trunkline/config";
-import { inspectStore, isNewestSchema, journalHolder, openPostgres } from "@trunkline/store";
+import { inspectStore, isNewestSchema, journalHolder, openPostgres, refuseDamagedStore } from "@trunkline/store";
+import { refuseLostStore } from "../access/lost-store.ts";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import { httpTransport } from "../access/http-transport.ts";
 import { announced } from "../access/running-service.ts";
@@ -86,9 +87,11 @@ async function databaseFinding(database: Database): Promise<Finding> {
 function storeFindings(journal: string): readonly Finding[] {
   const about = { area: "state", name: "store", isNeeded: true } as const;
   try {
+    refuseLostStore(journal);
     if (!existsSync(journal))
       return [{ ...about, state: "ok", message: "no store yet; the first migration creates it" }];
     const { version } = inspectStore(journal);
+    refuseDamagedStore(journal);
     const message = `${journal}, schema ${version}`;
     const store: Finding = isNewestSchema(version)
       ? { ...about, state: "ok", message }

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { makeFolder } from "@trunkline/config";
 import { journalHolder, startTimeOf } from "@trunkline/store";
 import { TrunklineError, commandLine } from "@trunkline/model";
+import { firstTokenFile } from "../access/lost-store.ts";
 import { announced } from "../access/running-service.ts";
 import { limits } from "../limits.ts";
 import { note, printJson } from "../output/print.ts";
@@ -99,7 +100,7 @@ function printStarted(
     printJson({ url, stateFolder: folder, log, started: isNew });
     return;
   }
-  const tokenFile = join(folder, "first-admin-token");
+  const tokenFile = firstTokenFile(folder);
   const simulated = options.simulated === true ? " with a simulated cluster" : "";
   const facts = factLines(
     [

@@ -7,7 +7,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { dirname } from "node:path";
 import { createSecureContext } from "node:tls";
 import { realWorld, systemClock, systemRandom } from "@trunkline/adapters";
 import { LiveConfig, createLogger, readConfig, readInventory, writeOwn, writtenFields } from "@trunkline/config";
@@ -21,6 +21,7 @@ import type { Inventory } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
 import { reachOf, unfitToLead } from "@trunkline/election";
 import { assemble } from "./assemble.ts";
+import { firstTokenFile, forgetStoreInUse, noteStoreInUse } from "../access/lost-store.ts";
 import { announced } from "../access/running-service.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { inventoryOrNone, journalPath, stateFolder, defaultFolder } from "../context.ts";
@@ -168,6 +169,7 @@ async function run(serving: Serving): Promise<void> {
       return await listen(app, { ...config.listen, port: 0 });
     });
     writeLocalToken(folder, local.secret);
+    noteStoreInUse(folder);
     const adminToken = await firstToken(store, folder);
     await service.start();
     world.physicalSwitches?.();
@@ -260,6 +262,7 @@ function folderOf(options: ServeOptions, config: ServiceConfig): string {
 /** Each start creates a new simulated cluster, so the old store is deleted. */
 function forgetSimulation(path: string): void {
   for (const suffix of ["", "-wal", "-shm"]) rmSync(`${path}${suffix}`, { force: true });
+  forgetStoreInUse(dirname(path));
 }
 
 async function worldOf(options: ServeOptions, config: ServiceConfig, folder: string): Promise<World> {
@@ -310,7 +313,7 @@ async function firstToken({ accounts }: StateStore, folder: string): Promise<Fir
   const known = (await accounts.users()).length + (await accounts.credentials()).length;
   if (known > 0) return undefined;
   const { secret } = await createAdminToken(accounts, "first-admin", systemClock, systemRandom);
-  const file = join(folder, "first-admin-token");
+  const file = firstTokenFile(folder);
   writeOwn(file, `${secret}\n`);
   return { secret, file };
 }

@@ -15,6 +15,7 @@ import type { PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
 import type { AssembleOptions } from "./assemble.ts";
+import { refuseLostStore } from "../access/lost-store.ts";
 import { databaseOf, rememberDatabase } from "../access/state-store.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
@@ -53,7 +54,10 @@ export async function takeLead(options: LeadOptions): Promise<Lead | undefined> 
   prepareFolder(dirname(path));
   refuseOtherStore(path, database);
   rememberDatabase(dirname(path), database);
-  if (database === undefined) return { store: await openStore({ path, clock, keptEvents }), config };
+  if (database === undefined) {
+    refuseLostStore(path);
+    return { store: await openStore({ path, clock, keptEvents }), config };
+  }
   const address = databaseClient(database);
   const takeOver = async (): Promise<PostgresStore> => {
     const store = await openPostgres({ address, clock, keptEvents });

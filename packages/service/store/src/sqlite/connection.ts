@@ -96,7 +96,7 @@ export function storeFailed(what: string, cause: unknown): Error {
   const code = codeOf(cause);
   return new TrunklineError("store.failed", `${what}: ${messageOf(cause)}`, {
     cause,
-    details: { sqlite: code },
+    details: { sqlite: code, ...(isDamage(cause) && { isDamaged: true }) },
     ...hintFor(code),
   });
 }
@@ -121,7 +121,15 @@ export function codeOf(cause: unknown): string | null {
   return "code" in cause && typeof cause.code === "string" && cause.code !== "" ? cause.code : null;
 }
 
+export const restoreHint = "Stop the controller, and restore a backup with: trunkline store restore FILE";
+
+export const isDamage = (cause: unknown): boolean =>
+  cause instanceof TrunklineError ? isDamage(cause.cause) : damageCodes.has(codeOf(cause));
+
+const damageCodes: ReadonlySet<string | null> = new Set(["SQLITE_CORRUPT", "SQLITE_NOTADB"]);
+
 function hintFor(code: string | null): { readonly hint?: string } {
+  if (damageCodes.has(code)) return { hint: restoreHint };
   if (code === "SQLITE_FULL" || code === "ENOSPC")
     return {
       hint: "Free some space on the file system of the state folder. No data was damaged, and the store works again afterwards.",

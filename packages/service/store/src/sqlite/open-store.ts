@@ -1,8 +1,8 @@
 /**
  * Store in one SQLite file with a write-ahead log, `synchronous=FULL` and a single writer.
  *
- * Opening for writing upgrades the schema and takes the lease. Opening for reading changes nothing and returns an empty
- * store if the file does not exist.
+ * Opening for writing checks all pages, upgrades the schema and takes the lease. Opening for reading changes nothing
+ * and returns an empty store if the file does not exist.
  *
  * `successor` simulates a restart of the process: the database remains, and the old store refuses all further calls.
  */
@@ -17,6 +17,7 @@ import { SqlStore } from "../sql/sql-store.ts";
 import { SqliteAccess } from "./sqlite-access.ts";
 import { backUp, noStore } from "./backup.ts";
 import { Connection, attempt, inMemory, inTransaction, openReadOnly, openWritable, storeFailed } from "./connection.ts";
+import { refuseDamagedStore } from "./damage.ts";
 import { announce, refuseHeld, releaseLease, takeLease } from "./lease.ts";
 import type { LastHolder } from "./lease.ts";
 import { inspectFile, isNewest, migrate } from "./schema.ts";
@@ -136,7 +137,7 @@ function openToWrite(path: string): DatabaseSync {
       // Restricts access, because the file contains hashes of secrets.
       closeSync(openSync(path, "a", 0o600));
       if (isNew) giveToFolderOwner(path);
-      inspectFile(path);
+      if (!inspectFile(path).isEmpty) refuseDamagedStore(path);
     }
     const database = openWritable(path);
     database.exec("pragma journal_mode = wal");

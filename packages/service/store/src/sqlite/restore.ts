@@ -11,7 +11,8 @@ import { TrunklineError } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { giveToFolderOwner, makeFolder } from "@trunkline/config";
 import { copyTo, flush } from "./backup.ts";
-import { attempt, openReadOnly, openWritable, storeFailed } from "./connection.ts";
+import { attempt, isDamage, openReadOnly, openWritable, storeFailed } from "./connection.ts";
+import { damageOf } from "./damage.ts";
 import { refuseHeld, seizeLease } from "./lease.ts";
 import { inspectFile } from "./schema.ts";
 
@@ -51,17 +52,11 @@ function stage(from: string, staged: string, at: string): void {
     throw new TrunklineError("store.foreign", `${from} is empty and therefore not a Trunkline store`);
   const database = attempt("opened", () => openReadOnly(from));
   try {
-    const [row] = attempt("read", () => database.prepare("pragma integrity_check(1)").all()) as {
-      readonly integrity_check: string;
-    }[];
-    if (row?.integrity_check !== "ok")
-      throw new TrunklineError(
-        "store.failed",
-        `the backup ${from} is damaged: ${row?.integrity_check ?? "no answer"}`,
-        {
-          hint: "Use an older backup. Nothing was replaced.",
-        },
-      );
+    const damage = damageOf(database, "integrity_check");
+    if (damage !== undefined)
+      throw new TrunklineError("store.failed", `the backup ${from} is damaged: ${damage}`, {
+        hint: "Use an older backup. Nothing was replaced.",
+      });
     copyTo(database, staged, at);
   } finally {
     database.close();
@@ -94,6 +89,8 @@ function holdAgainstOthers(path: string): void {
     seizeLease(openWritable(path), () => {
       refuseHeld(database, path);
     });
+  } catch (error) {
+    if (!isDamage(error)) throw error;
   } finally {
     database.close();
   }

@@ -7,7 +7,7 @@
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DatabaseSync } from "node:sqlite";
 import { mergeHostTables } from "../sql/merge-host-tables.ts";
-import { Connection, codeOf, inTransaction, openReadOnly, storeFailed } from "./connection.ts";
+import { Connection, codeOf, inTransaction, openReadOnly, restoreHint, storeFailed } from "./connection.ts";
 import { runSteps } from "./sqlite-access.ts";
 
 /** "trnk" in the file header identifies a store of Trunkline (sqlite.org/fileformat.html, offset 68). */
@@ -234,7 +234,10 @@ function headerOf(database: DatabaseSync, path: string): { application_id: numbe
     if (row !== undefined) return row;
   } catch (cause) {
     if (codeOf(cause) !== "SQLITE_NOTADB") throw storeFailed(`the store ${path} could not be read`, cause);
-    throw new TrunklineError("store.foreign", `${path} is not an SQLite file (${messageOf(cause)})`, { cause });
+    throw new TrunklineError("store.foreign", `${path} is not an SQLite file (${messageOf(cause)})`, {
+      hint: `If it belongs to another program, choose another state folder with --state. Otherwise it is damaged. ${restoreHint}`,
+      cause,
+    });
   }
   throw new TrunklineError("store.failed", `the header of ${path} could not be read`);
 }
