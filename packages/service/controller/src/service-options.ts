@@ -40,7 +40,9 @@ export interface ServiceOptions {
   readonly updates?: Partial<UpdateConfig>;
   /** Receivers and load thresholds of alarms. If absent, alarms are only listed on request. */
   readonly alarms?: AlarmSending & LoadThresholds;
-  /** Reports why the store rejects writes. Without this function, the store is not checked. */
+  /** Name of the machine on which the controller runs, for alarms. */
+  readonly machine?: string;
+  /** Reports why the store rejects a test write, or soon will. Errors of real work are always reported. */
   readonly storeProblem?: () => StoreProblem | undefined;
   /** True if other controllers can take over, because the store is a database. */
   readonly hasSharedStore?: boolean;

@@ -87,6 +87,7 @@ import type { ProcessRole } from "./concurrency/component.ts";
 import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
 import { Slowdowns } from "./alarms/slowdowns.ts";
+import { StoreErrors } from "./alarms/store-errors.ts";
 import { Problems } from "./alarms/problems.ts";
 import { untilSilent } from "./knowledge/silent-hosts.ts";
 import { keepViews } from "./keep-views.ts";
@@ -135,13 +136,17 @@ export class Service implements ControlPlane {
   readonly slowdowns: Slowdowns;
   readonly problems: Problems;
   readonly drills: Drills;
+  readonly storeErrors: StoreErrors;
   readonly loads = new LoadRecord();
   readonly #parts: Parts;
   readonly #role: ProcessRole;
   readonly #lifecycle: Lifecycle;
   readonly #quarantine: QuarantineController;
 
-  constructor(options: ServiceOptions) {
+  constructor(given: ServiceOptions) {
+    const { machine = "this machine" } = given;
+    this.storeErrors = new StoreErrors(given.world.clock, machine);
+    const options = { ...given, store: this.storeErrors.watched(given.store) };
     const { store, log } = options;
     const managed = new ManagedClusters({
       world: withKnowledge(options.world, options.network),
@@ -226,7 +231,7 @@ export class Service implements ControlPlane {
       startVerdicts({ ...context(), snapshot: ownHosts() }, purpose);
     const refreshHosts = async (some: readonly HostName[]): Promise<void> =>
       void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)]));
-    const storeProblem = (): string | undefined => options.storeProblem?.()?.why;
+    const storeProblem = () => options.storeProblem?.() ?? this.storeErrors.problem;
 
     const failover = new Failover({
       world,
@@ -239,7 +244,7 @@ export class Service implements ControlPlane {
       snapshot: protectedVms,
       refreshHosts,
       startVerdicts: verdictsFor,
-      storeProblem,
+      storeProblem: () => storeProblem()?.why,
       second,
       wakeFor,
       moves: { unfinished },
@@ -289,7 +294,8 @@ export class Service implements ControlPlane {
       taskLog,
       snapshot: allHosts,
       refreshHosts,
-      storeProblem,
+      // After an error of other work, a migration may still start, because it stores each step before it acts.
+      storeProblem: () => options.storeProblem?.()?.why,
       otherWork: diskQueue,
       world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
@@ -622,11 +628,21 @@ export class Service implements ControlPlane {
     const observing = { eventWriter, facts, collector, hosts, managed, cluster, network, questions, placements, loads };
     const { alarms: sending } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
-    const ownProblems = () => ({ storeProblem: options.storeProblem?.(), overload: collector.ownDelay.overload });
+    const ownProblems = () => ({ storeProblem: storeProblem(), overload: collector.ownDelay.overload });
     const list = new AlarmList(this, alarmLoads, ownProblems);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);
-    const alarms = new AlarmWatch({ publish, list, store: store.intents, clock, log, sending, hasManagers });
+    const alarms = new AlarmWatch({
+      publish,
+      list,
+      store: store.intents,
+      clock,
+      log,
+      sending,
+      hasManagers,
+      storeProblem,
+    });
+    this.storeErrors.began.listen(() => (this.problems.check(), alarms.checkNow()));
     this.tasks = tasks;
     this.alarms = alarms;
     this.slowdowns = new Slowdowns(untilSilent(world), this);

@@ -66,7 +66,7 @@ export const alarmTable = [
   {
     kind: "store-failed",
     severity: "critical",
-    when: "a controller cannot write its store, or the store's disk has less than 1 MiB free. It starts no migration, and [failover is at risk](../tasks/recover.md#a-full-disk-on-the-controller)",
+    when: "a read or write of the store has failed in the last 90 s, the store is [damaged](../tasks/recover.md#a-damaged-or-lost-store), or its disk has less than 1 MiB free. Migrations and [failover are at risk](../tasks/recover.md#a-full-disk-on-the-controller)",
   },
   {
     kind: "controller-overloaded",

@@ -25,6 +25,10 @@ export const alarmSchema = record("Alarm", {
     .boolean()
     .optional()
     .describe("True if Trunkline can fix the network fault: `trunkline network fix` shows and applies the changes."),
+  occurrence: z
+    .string()
+    .optional()
+    .describe("Identifies the event, such as a crash, of an alarm that can happen again. A new value is sent again."),
   acknowledged: acknowledgement.optional().describe("Acknowledged alarms are listed, but no longer sent."),
 });
 export interface Alarm extends RecordOf<typeof alarmSchema> {}
@@ -35,4 +39,6 @@ export interface AlarmRecord {
   readonly endedAt: string | null;
   /** Names of the notification channels that received the alarm. */
   readonly sentTo: readonly string[];
+  /** Set if the alarm has got worse or has happened again: the channels that know only its earlier state. */
+  readonly resendTo?: readonly string[];
 }

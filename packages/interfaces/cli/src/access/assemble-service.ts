@@ -1,4 +1,5 @@
 /** The parts that a controller and a command without a controller have in common. */
+import { hostname } from "node:os";
 import { configInForce } from "@trunkline/config";
 import type { LiveConfig, ServiceConfig } from "@trunkline/config";
 import type { Service, ServiceOptions } from "@trunkline/controller";
@@ -27,6 +28,7 @@ export const serviceOptionsOf = ({ world, store, config, settings }: Parts): Omi
   pools: settings?.pools ?? config.pools,
   updates: settings?.updates ?? config.updates,
   retention: config.retention,
+  machine: hostname(),
   hasSharedStore: config.store !== undefined,
 });
 

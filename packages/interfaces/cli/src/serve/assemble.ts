@@ -59,7 +59,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     onReport: (report) => metrics.moveReported(report),
   });
   const app = await buildServer({
-    ...dispatcherOptionsOf(service, parts),
+    ...dispatcherOptionsOf(service, { ...parts, store: service.storeErrors.watched(store) }),
     logger,
     metrics: {
       contentType: metrics.contentType,

@@ -2,19 +2,30 @@
  * Finds new and ended alarms, and selects those to send. Pure. Both are sent only after a hold time, so that a short
  * restart of libvirt causes no message.
  */
-import type { Acknowledgement, Alarm, AlarmRecord, ClusterEvent } from "@trunkline/model";
+import type { Acknowledgement, Alarm, AlarmRecord, ClusterEvent, Timeline } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
+
+export interface AlarmTime {
+  readonly at: string;
+  readonly timeline: Timeline;
+  readonly holdMs: number;
+}
 
 /** Drops a record if its alarm is over and was never sent. */
 export function recordsAfter(
   before: readonly AlarmRecord[],
   seen: readonly Alarm[],
-  at: string,
+  time: AlarmTime,
 ): readonly AlarmRecord[] {
+  const { at } = time;
   const known = new Map(before.map((record) => [record.alarm.id, record]));
   const standing = seen.map((alarm): AlarmRecord => {
     const record = known.get(alarm.id);
     if (record === undefined) return { alarm, raisedAt: at, endedAt: null, sentTo: [] };
+    // The record of an ended alarm stays until every receiver has got the end, which may be never.
+    const isBack = record.endedAt !== null && isHeldOut(record.endedAt, time);
+    if (isBack) return { alarm, raisedAt: at, endedAt: null, sentTo: record.sentTo, resendTo: record.sentTo };
+    if (isNews(record.alarm, alarm)) return renewed(record, alarm, time);
     const { acknowledged } = record.alarm;
     return { ...record, alarm: acknowledged === undefined ? alarm : { ...alarm, acknowledged }, endedAt: null };
   });
@@ -25,33 +36,61 @@ export function recordsAfter(
   return [...standing, ...gone];
 }
 
+/** True if the alarm has got worse, or has happened again. */
+function isNews(before: Alarm, now: Alarm): boolean {
+  const isWorse = before.severity === "warning" && now.severity === "critical";
+  const isAgain =
+    before.occurrence !== undefined && now.occurrence !== undefined && before.occurrence !== now.occurrence;
+  return isWorse || isAgain;
+}
+
+/** Drops the acknowledgement. The condition has lasted, so its hold time does not begin again. */
+function renewed(record: AlarmRecord, alarm: Alarm, time: AlarmTime): AlarmRecord {
+  const { raisedAt, sentTo } = record;
+  return isDue(record, time)
+    ? { alarm, raisedAt: time.at, endedAt: null, sentTo, resendTo: sentTo }
+    : { alarm, raisedAt, endedAt: null, sentTo };
+}
+
+/** A time in the future is from a controller with another time of day, and must not delay a message. */
+function isHeldOut(since: string, { at, timeline, holdMs }: AlarmTime): boolean {
+  const passedMs = timeline.msBetween(since, at);
+  return passedMs >= holdMs || passedMs < 0;
+}
+
+const isDue = ({ alarm, raisedAt, resendTo }: AlarmRecord, time: AlarmTime): boolean =>
+  isUrgent(alarm) || resendTo !== undefined || isHeldOut(raisedAt, time);
+
 /** Returns the events of the history. They have no hold time, so the history also has alarms that nobody was told of. */
 export function alarmEvents(before: readonly AlarmRecord[], after: readonly AlarmRecord[]): readonly ClusterEvent[] {
-  const onlyIn = (some: readonly AlarmRecord[], others: readonly AlarmRecord[], change: "raised" | "ended") => {
-    const active = new Set(others.filter(({ endedAt }) => endedAt === null).map(({ alarm }) => alarm.id));
-    return some
-      .filter(({ alarm, endedAt }) => endedAt === null && !active.has(alarm.id))
-      .map(({ alarm, raisedAt }): ClusterEvent => ({ kind: "alarm", change, alarm, raisedAt }));
-  };
-  return [...onlyIn(before, after, "ended"), ...onlyIn(after, before, "raised")];
+  const activeIn = (records: readonly AlarmRecord[]) =>
+    new Map(records.flatMap((record) => (record.endedAt === null ? [[record.alarm.id, record] as const] : [])));
+  const [earlier, current] = [activeIn(before), activeIn(after)];
+  const ended = [...earlier.values()].filter(({ alarm }) => !current.has(alarm.id));
+  const raised = [...current.values()].filter(({ alarm }) => {
+    const known = earlier.get(alarm.id);
+    return known === undefined || isNews(known.alarm, alarm);
+  });
+  return [
+    ...ended.map(({ alarm, raisedAt }): ClusterEvent => ({ kind: "alarm", change: "ended", alarm, raisedAt })),
+    ...raised.map(({ alarm, raisedAt }): ClusterEvent => ({ kind: "alarm", change: "raised", alarm, raisedAt })),
+  ];
 }
 
 export function notificationFor(
   { name, wants }: Pick<AlarmSender, "name" | "wants">,
   records: readonly AlarmRecord[],
-  at: string,
-  holdMs: number,
+  time: AlarmTime,
 ): AlarmNotification {
-  const since = (time: string): number => Date.parse(at) - Date.parse(time);
-  const held = records.filter(({ alarm, raisedAt }) => isUrgent(alarm) || since(raisedAt) >= holdMs);
+  const held = records.filter((record) => isDue(record, time));
   const ended = held.filter(
-    ({ endedAt, sentTo }) => endedAt !== null && since(endedAt) >= holdMs && sentTo.includes(name),
+    ({ endedAt, sentTo }) => endedAt !== null && isHeldOut(endedAt, time) && sentTo.includes(name),
   );
   const standing = held.filter((record) => !ended.includes(record));
-  const raised = standing.filter(
-    ({ alarm, endedAt, sentTo }) =>
-      wants === "state" || (endedAt === null && alarm.acknowledged === undefined && !sentTo.includes(name)),
-  );
+  const raised = standing.filter(({ alarm, endedAt, sentTo, resendTo = [] }) => {
+    const isUnknown = !sentTo.includes(name) || resendTo.includes(name);
+    return wants === "state" || (endedAt === null && alarm.acknowledged === undefined && isUnknown);
+  });
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
 
@@ -70,9 +109,9 @@ const isUrgent = ({ kind, move, failedHost }: Alarm): boolean =>
   ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
 
 /** Returns the time until the next hold time ends. Infinity: nothing is held. */
-export const heldForMs = (records: readonly AlarmRecord[], at: string, holdMs: number): number =>
+export const heldForMs = (records: readonly AlarmRecord[], { at, timeline, holdMs }: AlarmTime): number =>
   records
-    .map(({ raisedAt, endedAt }) => Date.parse(endedAt ?? raisedAt) + holdMs - Date.parse(at))
+    .map(({ raisedAt, endedAt }) => holdMs - timeline.msBetween(endedAt ?? raisedAt, at))
     .reduce((least, ms) => (ms > 0 ? Math.min(least, ms) : least), Infinity);
 
 export function recordAfterSending(
@@ -85,7 +124,9 @@ export function recordAfterSending(
     const sentTo = record.sentTo.filter((one) => one !== name);
     return sentTo.length === 0 ? null : { ...record, sentTo };
   }
-  return isIn(raised) && !record.sentTo.includes(name) ? { ...record, sentTo: [...record.sentTo, name] } : record;
+  if (!isIn(raised)) return record;
+  const sentTo = record.sentTo.includes(name) ? record.sentTo : [...record.sentTo, name];
+  return { ...record, sentTo, ...(record.resendTo && { resendTo: record.resendTo.filter((one) => one !== name) }) };
 }
 
 export const acknowledgedRecord = (record: AlarmRecord, acknowledged: Acknowledgement): AlarmRecord => ({

@@ -30,11 +30,13 @@ export interface AlarmLoads {
 }
 
 type OwnProblems = Pick<AlarmSources, "storeProblem" | "overload">;
+type History = Pick<AlarmSources, "moves" | "diskMoves" | "updates">;
 
 export class AlarmList {
   readonly #plane: Plane;
   readonly #loads: AlarmLoads;
   readonly #ownProblems: () => OwnProblems;
+  #history: History = { moves: [], diskMoves: [], updates: undefined };
 
   constructor(plane: Plane, loads: AlarmLoads, ownProblems: () => OwnProblems) {
     this.#plane = plane;
@@ -50,27 +52,19 @@ export class AlarmList {
     const [snapshot, failover] = [plane.cluster.snapshot(), plane.failover.status()];
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
-    const [unfinished, moves, diskMoves, evacuations, standbys, [updates], rules, ofManagers] = await Promise.all([
-      plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
-      plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
-      plane.diskMoves.page({ limit: limits.alarmMoves }),
+    const [history, evacuations, standbys, rules, ofManagers] = await Promise.all([
+      this.#readHistory(),
       Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
       Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
-      plane.updates.list(1),
       plane.rules.list(signal),
       plane.managers.alarms(signal),
     ]);
     const unmatchedNames = await plane.rules.unmatchedNames();
     return findAlarms({
       snapshot,
-      // An unfinished migration has a report only while its result is unknown.
-      moves: [...unfinished, ...moves].flatMap(({ request, report, changedAt }) =>
-        report === null ? [] : [{ vm: request.vm, at: changedAt, report }],
-      ),
-      diskMoves,
+      ...history,
       evacuations: evacuations.filter((evacuation) => evacuation !== undefined),
       standbys,
-      updates,
       restarts: failover.vms,
       failover,
       audit,
@@ -90,5 +84,26 @@ export class AlarmList {
       matrix: network.matrix,
       ofManagers,
     });
+  }
+
+  /** If the store fails, returns the last reading, so that the alarm about the store and all others are still sent. */
+  async #readHistory(): Promise<History> {
+    const plane = this.#plane;
+    try {
+      const [unfinished, moves, diskMoves, [updates]] = await Promise.all([
+        plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
+        plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
+        plane.diskMoves.page({ limit: limits.alarmMoves }),
+        plane.updates.list(1),
+      ]);
+      // An unfinished migration has a report only while its result is unknown.
+      const reports = [...unfinished, ...moves].flatMap(({ request, report, changedAt }) =>
+        report === null ? [] : [{ vm: request.vm, at: changedAt, report }],
+      );
+      this.#history = { moves: reports, diskMoves, updates };
+    } catch (error) {
+      if (this.#ownProblems().storeProblem === undefined) throw error;
+    }
+    return this.#history;
   }
 }

@@ -9,8 +9,10 @@ import {
   recordAfterSending,
   recordsAfter,
 } from "./alarm-changes.ts";
+import type { AlarmTime } from "./alarm-changes.ts";
 import type { AlarmList } from "./alarm-list.ts";
-import { repeat, sharedLimits } from "@trunkline/ports";
+import type { StoreProblem } from "./find-alarms.ts";
+import { repeat, sharedLimits, timelineOf } from "@trunkline/ports";
 
 /** Longest time between two checks in the cluster of a manager, so that a message follows a migration within a minute. */
 const managedIntervalMs = 15_000;
@@ -21,6 +23,7 @@ export interface AlarmWatchOptions {
   readonly clock: Clock;
   readonly log: Pick<ServiceLog, "warn">;
   readonly sending: AlarmSending | undefined;
+  readonly storeProblem?: () => StoreProblem | undefined;
   readonly hasManagers?: () => boolean;
   readonly publish?: (events: readonly ClusterEvent[]) => void;
 }
@@ -39,6 +42,8 @@ export class AlarmWatch {
   #last: Promise<unknown> = Promise.resolve();
   /** Alarm records that could not be stored. Prevents repeated messages about a failed store. */
   #unwritten: readonly AlarmRecord[] | undefined;
+  /** The records at the last check, for a store that can no longer be read. */
+  #checked: readonly AlarmRecord[] = [];
   /** Time of the first failure of each channel whose last notification failed. */
   readonly #failingSince = new Map<string, string>();
   #isStarted = false;
@@ -74,28 +79,23 @@ export class AlarmWatch {
   }
 
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
-    const { store } = this.#options;
-    const [seen, records] = await Promise.all([this.#current(signal), store.alarms()]);
-    const known = new Map(records.map(({ alarm }) => [alarm.id, alarm.acknowledged]));
-    return seen.map((alarm) => {
-      const acknowledged = known.get(alarm.id);
-      return acknowledged === undefined ? alarm : { ...alarm, acknowledged };
-    });
+    const [seen, records] = await Promise.all([this.#current(signal), this.#stored()]);
+    return recordsAfter(records, seen, this.#time()).flatMap(({ alarm, endedAt }) => (endedAt === null ? [alarm] : []));
   }
 
   /** @throws alarm.unknown */
   async acknowledge(id: string, by: string, comment: string, signal: AbortSignal): Promise<Alarm> {
     return await this.#oneByOne(async () => {
-      const { store, clock } = this.#options;
-      const at = clock.timestamp();
+      const { store } = this.#options;
+      const time = this.#time();
       const before = await store.alarms();
-      const records = recordsAfter(before, await this.#current(signal), at);
+      const records = recordsAfter(before, await this.#current(signal), time);
       const record = records.find(({ alarm, endedAt }) => alarm.id === id && endedAt === null);
       if (record === undefined)
         throw new TrunklineError("alarm.unknown", `there is no active alarm ${id}`, {
           hint: "List them with: trunkline alarm list --json",
         });
-      const acknowledged = acknowledgedRecord(record, { by, at, comment });
+      const acknowledged = acknowledgedRecord(record, { by, at: time.at, comment });
       await store.putAlarm(acknowledged);
       this.#publish(
         before.filter(({ alarm }) => alarm.id === id),
@@ -137,18 +137,18 @@ export class AlarmWatch {
   }
 
   async observe(): Promise<void> {
-    const { store, clock, sending, log } = this.#options;
-    const { senders = [], holdMs = 0 } = sending ?? {};
-    const written = await store.alarms();
-    const at = clock.timestamp();
+    const { clock, sending, log } = this.#options;
+    const { senders = [] } = sending ?? {};
+    const written = await this.#stored();
+    const time = this.#time();
     let records = recordsAfter(
       this.#unwritten ?? written,
       await this.#current(clock.deadline(sharedLimits.questionMs)),
-      at,
+      time,
     );
     this.#publish(this.#unwritten ?? written, records);
     for (const sender of senders) {
-      const notification = notificationFor(sender, records, at, holdMs);
+      const notification = notificationFor(sender, records, time);
       if (notification.raised.length + notification.ended.length === 0) continue;
       if (this.#failingSince.has(sender.name) && clock.nowMs() < (this.#retryMs.get(sender.name) ?? 0)) continue;
       this.#retryMs.set(sender.name, clock.nowMs() + this.#intervalMs);
@@ -156,14 +156,29 @@ export class AlarmWatch {
         await this.#send(sender, notification);
         records = records.flatMap((record) => recordAfterSending(record, notification, sender.name) ?? []);
       } catch (error) {
-        if (!this.#failingSince.has(sender.name)) this.#failingSince.set(sender.name, at);
+        if (!this.#failingSince.has(sender.name)) this.#failingSince.set(sender.name, time.at);
         log.warn(`could not send alarms through ${sender.name}, trying again later: ${messageOf(error)}`);
       }
     }
-    if (senders.length > 0) this.#checkAfter(heldForMs(records, at, holdMs));
-    this.#unwritten = records;
+    if (senders.length > 0) this.#checkAfter(heldForMs(records, time));
+    [this.#checked, this.#unwritten] = [records, records];
     await this.#write(written, records);
     this.#unwritten = undefined;
+  }
+
+  #time(): AlarmTime {
+    const { clock, sending } = this.#options;
+    return { at: clock.timestamp(), timeline: timelineOf(clock), holdMs: sending?.holdMs ?? 0 };
+  }
+
+  /** The alarm about a failed store must not depend on that store. */
+  async #stored(): Promise<readonly AlarmRecord[]> {
+    try {
+      return await this.#options.store.alarms();
+    } catch (error) {
+      if (this.#options.storeProblem?.() === undefined) throw error;
+      return this.#checked;
+    }
   }
 
   #checkAfter(ms: number): void {

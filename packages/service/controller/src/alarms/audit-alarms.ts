@@ -93,7 +93,7 @@ function twoWriters(shared: SharedDisk): Untitled {
 
 function downAlarm(down: DownVm, restart: VmRestart | undefined): readonly Untitled[] {
   const { vm, name, host, cause, since, isMissing, crashes, pausedOn } = down;
-  const about = { since, vm, host, vms: [name] };
+  const about = { since, vm, host, vms: [name], ...(since !== null && { occurrence: since }) };
   const start = `Start it${isMissing ? " from its stored definition" : ""} with: ${commandLine`trunkline vm start ${name}`}. Or accept that it is off with: ${commandLine`trunkline failover cancel ${name}`}`;
   const second =
     pausedOn === undefined
@@ -144,7 +144,18 @@ function ranTwice({ id, name, host, endedCopy }: LastSeenVm): readonly Untitled[
   if (endedCopy === undefined) return [];
   const title = `${name} ran twice, so Trunkline ended the stale copy on ${endedCopy.host}`;
   const why = `the VM had been restarted on another host, and both copies may have written to its disks. Check its file systems, and what started it on ${endedCopy.host}. Then end this alarm with: ${commandLine`trunkline failover cancel ${name}`}`;
-  return [{ ...critical("vm-ran-twice", id), title, why, since: endedCopy.at, vm: id, host, vms: [name] }];
+  return [
+    {
+      ...critical("vm-ran-twice", id),
+      title,
+      why,
+      since: endedCopy.at,
+      occurrence: endedCopy.at,
+      vm: id,
+      host,
+      vms: [name],
+    },
+  ];
 }
 
 /** Has the ID of the critical alarm, so that receivers get one message for the crash. */
@@ -153,5 +164,15 @@ function crashedBefore({ id, name, host, power, crashes = [] }: LastSeenVm, at: 
   const since = recent.at(-1);
   if (since === undefined || power !== "running") return [];
   const why = `${countText(recent.length, "time")} within an hour. The cause is in libvirt's log of the VM, or in the kernel's log of its host`;
-  return [{ ...warning("vm-crashed", id), title: `${name} has crashed, and runs again`, why, since, vm: id, host }];
+  return [
+    {
+      ...warning("vm-crashed", id),
+      title: `${name} has crashed, and runs again`,
+      why,
+      since,
+      occurrence: since,
+      vm: id,
+      host,
+    },
+  ];
 }

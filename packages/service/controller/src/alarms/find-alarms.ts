@@ -165,7 +165,7 @@ const named = ({ of, ...alarm }: Untitled): Alarm => ({ id: `${alarm.kind}:${of}
 function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
   if (trouble === undefined) return [];
   const { machine, why, since } = trouble;
-  const title = `the controller on ${machine} cannot use its database, so it starts no migrations, and failover is at risk`;
+  const title = `the controller on ${machine} cannot use its database, so migrations and failover are at risk`;
   return [{ ...critical("store-failed", machine), title, why, since }];
 }
 
@@ -231,7 +231,7 @@ function movedVms({ snapshot, moves }: AlarmSources): readonly Untitled[] {
     snapshot.vms.filter(({ power }) => power === "running").map(({ id, host }) => `${id} ${host}`),
   );
   return [...new Set([...newest.values(), ...cutOff])].flatMap(({ vm, at, report }): readonly Untitled[] => {
-    const about = { since: at, vm, move: report.moveId };
+    const about = { since: at, vm, move: report.moveId, occurrence: report.moveId };
     const { source, target, outcome, failure } = report;
     if (hasCutOff(report) && places.has(`${vm} ${target}`)) {
       const title = `${report.vm} is unreachable in the network`;
@@ -271,7 +271,7 @@ function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] 
   }
   return [...newest].flatMap(([of, { request, state, changedAt }]): readonly Untitled[] => {
     const { id, vm, vmName, disk, to, host } = request;
-    const about = { since: changedAt, vm, host };
+    const about = { since: changedAt, vm, host, occurrence: id };
     const more = commandLine`trunkline migration show ${id}`;
     const isUp = snapshot.hosts.some(({ name, reach }) => name === host && reach.kind === "up");
     if (state.phase === "unsettled" && isUp) {
@@ -302,7 +302,8 @@ function failedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
     if (phase !== "failed") return [];
     const title = `the update of ${host} failed, and the host accepts no VMs`;
     const next = `after a repair, continue with: ${commandLine`trunkline host update continue`}`;
-    return [{ ...warning("update-failed", host), title, why: `${why ?? "reason unknown"}; ${next}`, since, host }];
+    const about = { since, host, occurrence: since };
+    return [{ ...warning("update-failed", host), title, why: `${why ?? "reason unknown"}; ${next}`, ...about }];
   });
 }
 
