@@ -150,6 +150,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         isPortOpen: await packets.isPortOpen(route.to, 49_152, "brief", never),
         captureFrame: await packets.captureFrame({ devices: ["lo"], direction: "in", filter, seconds: 1 }, never),
         qemuPid: await processes.qemuPid(vm, never),
+        lastVmEnd: await processes.lastVmEnd("vm", never),
         services: await processes.services(never),
         uptimeS: await system.uptimeS(never),
         bootId: await system.bootId(never),

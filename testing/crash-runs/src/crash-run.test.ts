@@ -5,7 +5,7 @@
 import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { describe, expect, it } from "vitest";
 import type { MoveOptions } from "@trunkline/model";
-import { crashRun } from "./crash-run.ts";
+import { afterFinish, crashRun, guestEnds } from "./crash-run.ts";
 import type { InjectedFault } from "./crash-run.ts";
 import { crashRuns } from "./crash-runs.ts";
 import { killPointsAt } from "./kill-points.fixture.ts";
@@ -61,6 +61,29 @@ describe("a controller that is killed at random moments", () => {
       forgets: true,
     });
     expect(new Set(violations.map(({ law }) => law))).toEqual(new Set(["lost-description"]));
+  });
+});
+
+describe("a controller that is killed around Finish", () => {
+  const stage = { driver: "client", injectedFault: "none" } as const;
+
+  it.each(guestEnds.flatMap((guestEnd) => [false, true].map((isTransient) => ({ guestEnd, isTransient }))))(
+    "does not resume the source after the guest has written and ended on the target: %j",
+    async (variant) => {
+      const { violations, outcomes, story } = await crashRun(1, { ...stage, ...variant, killPoints: [afterFinish] });
+      expect({ violations, outcomes }).toEqual({
+        violations: [],
+        outcomes: { "guest ends on its target": 1, failed: 1 },
+      });
+      expect(story).toContainEqual(expect.stringContaining("failed, runs on ?"));
+    },
+  );
+
+  it("resumes the source if Finish never reached the target", async () => {
+    const killPoints = [{ ...afterFinish, when: "before" } as const];
+    const { violations, story } = await crashRun(1, { ...stage, guestEnd: "destroy", killPoints });
+    expect(violations).toEqual([]);
+    expect(story).toContainEqual(expect.stringContaining("failed, runs on h1"));
   });
 });
 

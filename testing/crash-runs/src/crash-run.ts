@@ -1,7 +1,8 @@
 /**
  * Runs the whole controller in virtual time with a seed. Controllers are killed at random moments, daemons fail or
  * hang, and answers and events are lost. After each kill, another controller starts on the same store. At the end all
- * faults are repaired, and the records are compared with the cluster.
+ * faults are repaired, and the records are compared with the cluster. In every fourth run, a controller is killed right
+ * after Finish, and the guest writes and stops on its target before the next one starts.
  * Invariants:
  * - `runs-twice`, `stale-memory`, `lost`, `wrong-disk`: checked by the simulator for every VM at every instant.
  * - `no-permit`: Finish was sent without the permit, whose requests and answers are lost, delayed and repeated.
@@ -40,6 +41,9 @@ export interface FixedCase {
   readonly killPoints: readonly KillPoint[];
   /** State of the guest before and after the move. Default: running. */
   readonly guest?: IdleGuest;
+  readonly isTransient?: boolean;
+  /** What happens to a guest that runs on its target when a controller is killed. */
+  readonly guestEnd?: GuestEnd;
   /** The target has another bridge. With `folder`, the disk is also copied into another folder. */
   readonly renames?: "bridge" | "folder";
   /** Writes reports with the wrong host, to test the invariants. */
@@ -47,6 +51,9 @@ export interface FixedCase {
   /** The journal loses the snapshots and checkpoints that a migration carries, to test the invariants. */
   readonly forgets?: boolean;
 }
+
+export const guestEnds = ["shutDownGuest", "destroy", "killQemu"] as const;
+type GuestEnd = (typeof guestEnds)[number];
 
 export type InjectedFault = "none" | "finish-answer-lost" | "perform-refused" | "called-off" | "source-daemon-dies";
 
@@ -65,7 +72,10 @@ class Run {
   readonly #cluster: SimulatedCluster;
   readonly #killPoints: readonly KillPoint[];
   readonly #fixedCase: FixedCase | undefined;
+  readonly #guestEnd: GuestEnd | undefined;
   readonly #begins = new Map<string, number>();
+  /** These VMs keep the definitions of both hosts. */
+  readonly #endedOnTarget = new Set<string>();
   #faultsEndMs = 0;
   #hasInjected = false;
   #hasDangled = false;
@@ -83,7 +93,9 @@ class Run {
     // The sources of odd seeds have no guard.
     const hosts = spec.hosts.map((host) => ({ ...host, moveBudget, hasPython: seed % 2 === 0 }));
     this.#cluster = new SimulatedCluster({ ...spec, hosts, seed, clock: this.#clock });
-    this.#killPoints = fixedCase?.killPoints ?? drawKillPoints(this.#random);
+    const endsGuest = fixedCase === undefined && seed % 4 === 2;
+    this.#guestEnd = endsGuest ? guestEnds[seed % guestEnds.length] : fixedCase?.guestEnd;
+    this.#killPoints = fixedCase?.killPoints ?? [...(endsGuest ? [afterFinish] : []), ...drawKillPoints(this.#random)];
     if (fixedCase === undefined) {
       this.#batch = drawBatch(seed, this.#cluster);
       this.#idle = drawIdle(seed, this.#cluster);
@@ -145,10 +157,25 @@ class Run {
           this.#run.hits.push(killPoint.kind === "time" ? "at some time" : "missed");
           process.kill();
         }
+        if (this.#guestEnd !== undefined) await this.#endArrivedGuests(this.#guestEnd);
         await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never);
         store = store.successor();
         onSuccessor(store);
       }
+    }
+  }
+
+  /** Ends each guest that runs on its target while its source keeps the paused copy. */
+  async #endArrivedGuests(how: GuestEnd): Promise<void> {
+    await this.#clock.sleep(guestWritesMs, new AbortController().signal);
+    for (const { name } of this.#cluster.vms) {
+      const [target] = this.#cluster.runningOn(name);
+      const hasArrived =
+        this.#cluster.host(target ?? "h1").copies.get(this.#cluster.vm(name).id)?.reason === "migrated";
+      if (target === undefined || !hasArrived || this.#hostsWithCopy(name).length < 2) continue;
+      this.#run.event("guest ends on its target", `${name} on ${target}, ${how}`);
+      this.#cluster.outsider[how](name, target);
+      this.#endedOnTarget.add(name);
     }
   }
 
@@ -290,7 +317,8 @@ class Run {
         this.#run.violate("lost-description", `${name}: ${lost}`);
     for (const { id, name, persistent } of this.#cluster.vms) {
       const defined = this.#cluster.hosts.filter(({ definitions }) => definitions.has(id)).map((host) => host.name);
-      if (persistent && this.#hostsWithCopy(name).length === 0 && defined.length !== 1)
+      const isAsExpected = defined.length === 1 || (defined.length === 2 && this.#endedOnTarget.has(name));
+      if (persistent && this.#hostsWithCopy(name).length === 0 && !isAsExpected)
         this.#run.violate("defined-once", `${name} is off, and is defined on ${defined.join(" and ") || "no host"}`);
     }
     for (const [host, peak] of Object.entries(this.#cluster.peaks()))
@@ -458,7 +486,9 @@ const clusterSpec: ClusterSpec = {
   ],
 };
 
-function fixedCluster({ renames, guest }: FixedCase): ClusterSpec {
+function fixedCluster({ renames, guest, isTransient }: FixedCase): ClusterSpec {
+  if (isTransient === true)
+    return { ...clusterSpec, vms: [{ name: "vm1", host: "h1", memoryMiB: 512, persistent: false }] };
   if (renames === undefined) return clusterSpec;
   const spec = withRenamedBridge(clusterSpec, "h2");
   // The copy of a running VM's disk would lose its snapshots.
@@ -478,6 +508,9 @@ const fixedSpec = ({ driver, injectedFault, renames }: FixedCase): Spec => ({
   ...(renames === "folder" ? { storage: [{ to: "fast" }] } : {}),
   ...(injectedFault === "called-off" ? { cancelled: "while it copies" as const } : {}),
 });
+
+export const afterFinish: KillPoint = { kind: "call", name: "finish", when: "after", number: 1 };
+const guestWritesMs = 1_000;
 
 const cancelledWithinMs = 14_000;
 

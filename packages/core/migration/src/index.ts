@@ -86,6 +86,7 @@ export * from "./predict/pace.ts";
 export * from "./predict/pre-copy.ts";
 export * from "./predict/predict.ts";
 export * from "./predict/switch-over-hold.ts";
+export type { PossibleRun, RunTraces } from "./settle/run-on-target.ts";
 export * from "./settle/settle.ts";
 export type { VlanProof } from "./checks/network/nic-facts.ts";
 export { isRelayEnding, relayChunkBytes, remeasureMs } from "./predict/relayed-copy.ts";

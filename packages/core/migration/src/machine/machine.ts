@@ -14,8 +14,7 @@
  * Guarantees:
  * - Finish and post-copy follow only the permit.
  * - The source removes its copy only after the target's Finish succeeded, or after the target reported that it runs the VM.
- * - The source is resumed only if the target was never told to run the VM, or has reported that it has no copy. It is never
- *   resumed once the VM has run on the target, or may have run there before the target lost its power.
+ * - Once Finish may have been sent, the source is resumed only with proof that the guest never ran on the target.
  * - A post-copy that may have begun is not cancelled, unless the source reports that its guest still runs.
  */
 import type { MoveDriver, MoveFailure, VmLocation } from "@trunkline/model";
@@ -171,11 +170,14 @@ function afterFailedSwitch(state: Switching, failure: MoveFailure): Step {
     isBeforeFinish(state) && state.cancelRequested ? { kind: "cancel" } : { kind: "failure", failure };
   if (isBeforeFinish(state) && state.driver === "client" && state.postCopy !== true)
     return unwind(cause, state.ranOnTarget);
+  // In post-copy, Finish can fail after it has started the guest.
+  const isFinishRefused = state.step === "finish" && state.postCopy !== true && failure.code === "host.failed";
   // The target may have carried out Finish although its answer was lost, so both hosts are queried before Confirm.
   return ask(cause, {
     mayRunOnTarget: true,
     ranOnTarget: state.ranOnTarget,
     transferIsOurs: state.driver === "client",
+    ...(isFinishRefused ? { isFinishRefused } : {}),
     ...(state.postCopy === true ? { postCopy: true } : {}),
   });
 }
@@ -211,8 +213,10 @@ function fromReconciling(state: Reconciling, event: MoveEvent): Step {
   }
 }
 
-const verdictOn = ({ source, target, guest }: HostAnswers, context: SettleContext): SettleVerdict =>
-  guest === undefined ? settle(source, target, context) : settleIdle(guest, source, target, context);
+function verdictOn({ source, target, guest, traces }: HostAnswers, known: SettleContext): SettleVerdict {
+  const context = { ...known, traces };
+  return guest === undefined ? settle(source, target, context) : settleIdle(guest, source, target, context);
+}
 
 /** Applies the decision table of `settle.ts` to the states of both hosts, and limits the number of queries. */
 function judge(before: Reconciling, answers: HostAnswers): Step {
@@ -230,11 +234,11 @@ function judge(before: Reconciling, answers: HostAnswers): Step {
     case "stayed":
       return endOn(state, "source");
     case "started-on-target":
-      return endOn(state, "target", verdict.why);
+      return endOn(state, "target", verdict);
     case "nowhere":
       if (source.kind === "present" && source.hasShutDown === true && !state.mayRunOnTarget && !state.ranOnTarget)
         return to({ phase: "cancelled", isGuestOff: true });
-      return endOn(state, "nowhere", verdict.why);
+      return endOn(state, "nowhere", verdict);
     case "stuck": {
       const alarm = runsOnTarget && source.kind === "present" && source.power === "running" ? verdict.why : state.alarm;
       return to({ ...state, step: "unsettled", attempt, why: verdict.why, alarm });
@@ -267,18 +271,27 @@ const recoveryFailed = (why: string): string =>
   `recovery failed ${limits.postCopyRecoveries} times (${why}). If the target is off for good, the VM's memory is lost: ` +
   "make sure that it is off, then destroy the copy on the source and start the VM from disk";
 
-function endOn(state: Reconciling, runsOn: VmLocation, why?: string): Step {
+type Ending = Partial<Pick<SettleVerdict & { kind: "nowhere" }, "why" | "startOn">>;
+
+function endOn(state: Reconciling, runsOn: VmLocation, { why, startOn }: Ending = {}): Step {
   if (state.cause.kind === "cancel" && runsOn === "source") return to({ phase: "cancelled" });
   const failure = failureOf(state.cause);
   if (failure.code === "move.refused" && runsOn === "source") return to({ phase: "refused", failure });
   const message = why === undefined ? failure.message : `${failure.message}; ${why}`;
-  return to({ phase: "failed", runsOn, failure: { ...failure, message }, alarm: state.alarm });
+  return to({
+    phase: "failed",
+    runsOn,
+    failure: { ...failure, message },
+    alarm: state.alarm,
+    ...(startOn && { startOn }),
+  });
 }
 
 function afterRestart(state: MoveState): Step {
   if (state.phase === "reconciling") {
-    const { cause, mayRunOnTarget, ranOnTarget, alarm } = state;
-    return ask(cause, { mayRunOnTarget, ranOnTarget, transferIsOurs: false, alarm });
+    const { cause, mayRunOnTarget, ranOnTarget, isFinishRefused, alarm } = state;
+    const known = { mayRunOnTarget, ranOnTarget, ...(isFinishRefused && { isFinishRefused }) };
+    return ask(cause, { ...known, transferIsOurs: false, alarm });
   }
   const cause: Cause = { kind: "restart", phase: state.phase };
   if (state.phase === "announcing")
@@ -349,7 +362,7 @@ const ask = (cause: Cause, known: Known): Step =>
   );
 
 type Known = Pick<Reconciling, "mayRunOnTarget" | "ranOnTarget" | "transferIsOurs"> &
-  Partial<Pick<Reconciling, "attempt" | "alarm" | "postCopy">>;
+  Partial<Pick<Reconciling, "attempt" | "alarm" | "postCopy" | "isFinishRefused">>;
 
 function failureOf(cause: Cause): MoveFailure {
   switch (cause.kind) {

@@ -143,7 +143,12 @@ class Run {
         const source = this.hosts.domainState("source");
         const target = this.hosts.domainState("target");
         this.deliverAll();
-        return this.feed({ kind: effect.kind === "verify" ? "verified" : "sighted", source, target });
+        return this.feed({
+          kind: effect.kind === "verify" ? "verified" : "sighted",
+          source,
+          target,
+          traces: { isPersistent: true },
+        });
       }
     }
   }
@@ -324,7 +329,7 @@ class Run {
 }
 
 const failed = (call: MoveCall): MoveEvent => ({ kind: "call-failed", call, failure });
-const failure: MoveFailure = { code: "host.failed", message: "client socket is closed" };
+const failure: MoveFailure = { code: "host.unreachable", message: "client socket is closed" };
 
 const anyDraws = fc.array(fc.nat(999), { maxLength: 400, size: "max" });
 

@@ -8,6 +8,7 @@ import type {
   VmLocation,
   VmPlace,
 } from "@trunkline/model";
+import type { PossibleRun, RunTraces } from "../settle/run-on-target.ts";
 
 export type Cause =
   | { readonly kind: "failure"; readonly failure: MoveFailure }
@@ -62,6 +63,8 @@ export type MoveState =
       readonly runsOn: VmLocation;
       readonly failure: MoveFailure;
       readonly alarm: string | null;
+      /** Set if the source keeps a paused copy that must not continue. */
+      readonly startOn?: PossibleRun["startOn"];
     }
   /** `isGuestOff`: the guest ended the migration by shutting down on the source. */
   | { readonly phase: "cancelled"; readonly isGuestOff?: true }
@@ -94,6 +97,7 @@ export interface Reconciling {
   readonly watched: number;
   readonly mayRunOnTarget: boolean;
   readonly ranOnTarget: boolean;
+  readonly isFinishRefused?: true;
   readonly transferIsOurs: boolean;
   /**
    * Post-copy was requested and may have begun. The transfer is then not cancelled, because that would destroy the
@@ -143,6 +147,8 @@ export interface HostAnswers {
   readonly target: DomainState;
   /** State of the guest before the move, in which it stays. Absent: it ran. */
   readonly guest?: IdleGuest;
+  /** Only if the source's paused copy is the last one. */
+  readonly traces?: RunTraces;
 }
 
 export type MoveEvent =

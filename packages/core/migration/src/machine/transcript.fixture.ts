@@ -83,12 +83,17 @@ function parseEvent(words: readonly string[]): MoveEvent {
       return { kind };
     case "sighted":
     case "verified":
-      return { kind, source: domainState(first), target: domainState(second) };
+      return { kind, source: domainState(first), target: domainState(second), traces: { isPersistent: true } };
     case "settled":
       return { kind, problem: first === "" ? null : words.slice(1).join(" ") };
     case "call-failed": {
       const message = [second, ...rest].join(" ");
-      return { kind, call: callNamed(first), failure: { code: "host.failed", message } };
+      const isUnanswered = first === "finish" && /^(?:client socket is closed|no answer)/.test(message);
+      return {
+        kind,
+        call: callNamed(first),
+        failure: { code: isUnanswered ? "host.unreachable" : "host.failed", message },
+      };
     }
     default:
       throw new TypeError(`no such event: ${words.join(" ")}`);

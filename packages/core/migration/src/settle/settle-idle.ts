@@ -4,7 +4,8 @@
  */
 import type { DomainState, IdleGuest } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { settle } from "./settle.ts";
+import { traceOfRun } from "./run-on-target.ts";
+import { outdatedSource, settle } from "./settle.ts";
 import type { SettleContext, SettleVerdict } from "./settle.ts";
 
 export const settleIdle = (
@@ -16,6 +17,10 @@ export const settleIdle = (
 
 function settlePaused(source: DomainState, target: DomainState, context: SettleContext): SettleVerdict {
   const isPaused = source.kind === "present" && source.power === "paused" && source.reason !== "starting-up";
+  const isGone = target.kind === "absent" || (target.kind === "present" && target.power === "shutoff");
+  // Finish does not start a paused guest, but a person may have resumed it on the target.
+  const run = isPaused && isGone ? traceOfRun(target, context) : undefined;
+  if (run !== undefined) return outdatedSource(run);
   if (!isPaused || target.kind !== "present" || (target.power !== "paused" && target.power !== "running"))
     return settle(source, target, context);
   const isIncomplete = target.reason === "migration" || target.reason === "starting-up";

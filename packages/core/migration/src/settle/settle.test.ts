@@ -1,16 +1,26 @@
 import { describe, expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
 import type { DomainState } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { jobs, powers, reasons, domainState } from "./domain-state.fixture.ts";
+import type { RunTraces } from "./run-on-target.ts";
 import { settle } from "./settle.ts";
 import type { SettleContext, SettleVerdict } from "./settle.ts";
 
-const defaults: SettleContext = { mayRunOnTarget: true, ranOnTarget: false, transferIsOurs: false, attempt: 0 };
+const defaults: SettleContext = {
+  mayRunOnTarget: true,
+  ranOnTarget: false,
+  transferIsOurs: false,
+  attempt: 0,
+  traces: { isPersistent: true },
+};
 const patient: Partial<SettleContext> = { attempt: limits.reconcileMaxPolls };
 const late: Partial<SettleContext> = { attempt: limits.postCopyMaxPolls };
 const ours: Partial<SettleContext> = { transferIsOurs: true };
 const neverOnTarget: Partial<SettleContext> = { mayRunOnTarget: false };
 const ran: Partial<SettleContext> = { ranOnTarget: true };
+
+const withTraces = (traces: Partial<RunTraces>) => ({ traces: { isPersistent: true, ...traces } });
 
 /** The tests of docs/contributors/state-machine.md, row by row: state on the source, state on the target, expected verdict. */
 const runs: readonly (readonly [
@@ -114,12 +124,13 @@ const runs: readonly (readonly [
 
 /** Cases of the decision table (section 6) that the rows above do not include, and similar ones. */
 const decisions: typeof runs = [
-  [
-    "(paused/2, none): the definition on the target is not a copy",
-    "paused/migration",
-    "shutoff/other",
-    "resume-source",
-  ],
+  ["(paused/2, a definition): it may have run", "paused/migration", "shutoff/other", "nowhere"],
+  ["(paused/2, an old definition)", "paused/migration", "shutoff/other", "resume-source", neverOnTarget],
+  ["(paused/2, Finish refused)", "paused/migration", "shutoff/other", "resume-source", { isFinishRefused: true }],
+  ["(paused/2, none): transient", "paused/migration", "absent", "nowhere", { traces: { isPersistent: false } }],
+  ["(paused/2, none): traces unread", "paused/migration", "absent", "nowhere", { traces: undefined }],
+  ["(paused/2, none): undefined there", "paused/migration", "absent", "nowhere", withTraces({ loggedEnd: "shutdown" })],
+  ["(paused/2, none): gone on", "paused/migration", "absent", "nowhere", withTraces({ thirdHost: hostName("h3") })],
   ["(paused/2, crashed): it ran on the target", "paused/migration", "crashed/other", "nowhere"],
   ["(paused/2, paused by a person): it ran on the target", "paused/migration", "paused/user", "stuck"],
   ["(paused/2 receiving, none): another migration", "paused/migration+migration-in", "absent", "wait"],
@@ -182,7 +193,7 @@ const everyContext: readonly SettleContext[] = either.flatMap((mayRunOnTarget) =
   either.flatMap((ranOnTarget) =>
     either.flatMap((transferIsOurs) =>
       [0, limits.reconcileMaxPolls - 1, limits.reconcileMaxPolls, limits.reconcileAttempts].map(
-        (attempt): SettleContext => ({ mayRunOnTarget, ranOnTarget, transferIsOurs, attempt }),
+        (attempt): SettleContext => ({ ...defaults, mayRunOnTarget, ranOnTarget, transferIsOurs, attempt }),
       ),
     ),
   ),
@@ -206,6 +217,9 @@ const invariants: Readonly<Record<string, Invariant>> = {
   ) =>
     verdict.kind !== "resume-source" ||
     (source.kind === "present" && source.power === "paused" && holdsNothing(target) && !context.ranOnTarget),
+
+  "after Finish, the source is resumed only if the target does not know the VM": (_source, target, context, verdict) =>
+    verdict.kind !== "resume-source" || !context.mayRunOnTarget || (target.kind === "absent" && target !== off),
 
   "the source is released only if the target runs the VM with all of its memory": (
     _source,

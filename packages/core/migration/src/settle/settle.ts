@@ -4,15 +4,16 @@
  * docs/contributors/state-machine.md lists the tests behind it, in which each party was killed in each phase. The rules:
  * 1. Only the states of both hosts decide. The result of a call decides nothing.
  * 2. A silent host is not an empty host: while a host is silent, nothing is resumed and nothing is destroyed.
- * 3. The source is resumed only if the target reported that it has no copy of the VM.
+ * 3. The source is resumed only if the target reported that it has no copy of the VM, and provably never ran it.
  * 4. If the target runs the VM, its state is newer and the source's copy is removed. This does not apply to post-copy, where the
  *    source still holds pages that the target needs.
- * 5. If the target was told to run the VM and was off since then, the VM may have run there. This counts as if it had.
- * 6. A VM that runs nowhere is reported and never started. This includes a source whose VM has already run on the target: its
- *    memory is older than the disk.
+ * 5. A VM that runs nowhere is reported and never started. This includes a source whose VM may have run on the target: its
+ *    memory may be older than the disk.
  */
 import type { PowerState, DomainState } from "@trunkline/model";
 import { limits } from "../limits.ts";
+import { possibleRun } from "./run-on-target.ts";
+import type { PossibleRun, RunQuestion } from "./run-on-target.ts";
 
 export type SettleVerdict =
   /** The VM runs on the source, or is paused there as before. The target has no copy. */
@@ -30,14 +31,11 @@ export type SettleVerdict =
   | { readonly kind: "adopt"; readonly why: string }
   | { readonly kind: "recover-post-copy"; readonly why: string }
   | { readonly kind: "wait"; readonly why: string }
-  | { readonly kind: "nowhere"; readonly why: string }
+  /** `startOn` is set if the source keeps a paused copy that must not continue. */
+  | { readonly kind: "nowhere"; readonly why: string; readonly startOn?: PossibleRun["startOn"] }
   | { readonly kind: "stuck"; readonly why: string };
 
-export interface SettleContext {
-  /** False only if the target was certainly not told to run the VM. */
-  readonly mayRunOnTarget: boolean;
-  /** True only if the VM has certainly run on the target: Finish succeeded, or the host reported it. */
-  readonly ranOnTarget: boolean;
+export interface SettleContext extends RunQuestion {
   /** Trunkline's own transfer still holds the source's migration job. */
   readonly transferIsOurs: boolean;
   readonly attempt: number;
@@ -150,24 +148,18 @@ function duringSwitchOver(source: Present, target: Answer, context: SettleContex
       why: `the source waits for the end of the switchover, but the target's copy is ${target.power} (${target.reason})`,
     };
   }
-  if (context.mayRunOnTarget && target.kind === "absent" && target.wasHostOff === true)
-    return {
-      kind: "nowhere",
-      why:
-        "the target was told to run the VM and has been off since; the source's paused copy may be older than its disk and must not be " +
-        "resumed (destroy it, then start the VM from disk)",
-    };
-  if (context.ranOnTarget || (target.kind === "present" && target.power === "crashed"))
-    return {
-      kind: "nowhere",
-      why:
-        "the VM ran on the target and ended there; the source's paused copy is older than its disk and must not be resumed " +
-        "(destroy it, then start the VM from disk)",
-    };
+  const run = possibleRun(target, context);
+  if (run !== undefined) return outdatedSource(run);
   if (source.job === "migration-out" && !context.transferIsOurs)
     return { kind: "wait", why: "the source still holds a migration job of another client" };
   return { kind: "resume-source", why: "the VM is paused on the source, and the target has no copy" };
 }
+
+export const outdatedSource = ({ known, startOn }: PossibleRun): SettleVerdict => ({
+  kind: "nowhere",
+  why: `${known}; the source's paused copy may be older than its disk and must not be resumed`,
+  startOn,
+});
 
 function inPostCopy(source: Present, target: Answer, { transferIsOurs, attempt }: SettleContext): SettleVerdict {
   if (!holdsVm(target))

@@ -9,6 +9,10 @@ export const verificationTables = {
         "the VM ran before the migration, but is paused on the target, for example after a disk error",
         "remove the cause, then `trunkline vm resume`",
       ),
+      block(
+        "the migration broke after the target was told to run the VM. The target no longer has it, and nothing proves that it never ran there",
+        "do not resume the paused copy on the source; start the VM from its disk with the printed commands",
+      ),
     ],
     "split-brain": [block("both hosts have run the VM", "check the VM's file systems")],
     reached: [

@@ -24,6 +24,8 @@ export interface HostProcesses {
   vmStartTimes(signal: AbortSignal): Promise<Known<ReadonlyMap<string, string>>>;
   /** Returns a text for each active VM, by its name, that changes whenever its live definition does. */
   vmRevisions(signal: AbortSignal): Promise<Known<ReadonlyMap<string, string>>>;
+  /** Returns libvirt's word for the end of the VM's last process, such as `shutdown`. Null if its log shows no end. */
+  lastVmEnd(vmName: string, signal: AbortSignal): Promise<Known<string | null>>;
   /** Unknown if the list of processes may be incomplete. */
   services(signal: AbortSignal): Promise<Known<ServiceFacts>>;
 }

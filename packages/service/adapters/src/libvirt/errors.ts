@@ -30,6 +30,13 @@ export function hostError(host: HostName, doing: string, cause: unknown): Trunkl
   });
 }
 
+/** VIR_FROM_RPC and VIR_FROM_REMOTE (virterror.h). */
+const connectionDomains: ReadonlySet<number | undefined> = new Set([7, 13]);
+
+/** virtproxyd reports the death of its daemon as an error reply, although the daemon may have carried the call out. */
+export const withoutProxyAnswer = (error: unknown): unknown =>
+  error instanceof LibvirtError && connectionDomains.has(error.remote?.domain) ? new Error(error.message) : error;
+
 export const remoteCodeOf = (error: unknown): number | undefined =>
   error instanceof LibvirtError ? error.remote?.code : undefined;
 

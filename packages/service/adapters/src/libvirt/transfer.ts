@@ -30,7 +30,7 @@ import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import type { SwitchOverGuard } from "../switch-over/switch-over-guard.ts";
 import { systemClock } from "../system/system-clock.ts";
-import { hostError, remoteCodeOf } from "./errors.ts";
+import { hostError, remoteCodeOf, withoutProxyAnswer } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
 import { activateDisks } from "./storage/activate-disks.ts";
 import { askMonitor } from "./monitor.ts";
@@ -409,7 +409,9 @@ class LibvirtTransfer implements Transfer {
       const args = { params: this.#params(), cookie: fromSource, flags: this.#commonFlags, cancelled: 0 };
       // In post-copy, Finish returns after the last page and needs no timeout.
       const options = this.#isPostCopy ? { signal, timeoutMs: null } : withTimeout(signal);
-      const { cookie } = await connection.call("domainMigrateFinish3Params", args, options);
+      const { cookie } = await connection.call("domainMigrateFinish3Params", args, options).catch((error: unknown) => {
+        throw withoutProxyAnswer(error);
+      });
       this.#cookie = cookie;
       this.#reached = "finished";
     });

@@ -145,7 +145,10 @@ export async function endBeforeTransfer(journal: Journal, event: MoveEvent, repo
 
 /** @returns null if the VM is off. */
 export const runningOn = ({ vms }: Snapshot, { vm, source }: MoveRequest): HostName | null =>
-  vms.some((copy) => copy.id === vm && copy.host === source && copy.power !== "shutoff") ? source : null;
+  vms.some((copy) => copy.id === vm && copy.host === source && isLiveCopy(copy)) ? source : null;
+
+/** An earlier migration may have left a definition or a paused copy, which do not show where the VM runs. */
+const isLiveCopy = ({ power, reason }: VmObservation): boolean => power !== "shutoff" && reason !== "migration";
 
 /** @param runsOn null while another move of this VM is running, and if the VM is off. */
 export function cancelledReport(
@@ -210,8 +213,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
   if (judged.refined !== undefined && !isBlocked(checks)) return judged;
   await moveEvents.publish(checkedEvent(judged.request, judged));
   if (!isBlocked(checks)) return judged;
-  // A shut-off domain does not show where the VM runs: it may be a definition left by an earlier move.
-  const runsOn = vm.power === "shutoff" ? null : vm.host;
+  const runsOn = isLiveCopy(vm) ? vm.host : null;
   const report = reportOf({ request: judged.request, checks, predicted, network, outcome: "refused", runsOn });
   assert(report.failure !== null, "a refusal says why");
   return await endBeforeTransfer(journal, { kind: "refused", failure: report.failure }, report);

@@ -13,6 +13,7 @@ import type {
 } from "@trunkline/model";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures } from "@trunkline/ports";
+import { coldStartOffer } from "./cold-start.ts";
 import type { AutoCancelReason, MoveRun } from "./copy/run-state-machine.ts";
 import { unguarded } from "./copy/switch-over.ts";
 import { judgeReach } from "./verify/reach.ts";
@@ -212,6 +213,8 @@ function failureIn(state: MoveState): MoveFailure | null {
 
 function placeEvidence(state: MoveState, request: MoveRequest): readonly CheckResult[] {
   const alarm = "alarm" in state && state.alarm !== null ? [alarmOf(state.alarm, request)] : [];
+  if (state.phase === "failed" && state.startOn !== undefined)
+    return [...alarm, coldStartOffer(request, state.startOn)];
   if (state.phase !== "completed") return alarm;
   const { vmName, source, target, guest } = request;
   const place = {

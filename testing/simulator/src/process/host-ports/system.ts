@@ -65,6 +65,7 @@ export const simulatedProcesses = (line: HostLine): HostProcesses => ({
         ),
       ),
     ),
+  lastVmEnd: async (_vmName, signal) => await line.lacks("logs of QEMU", signal),
   services: async (signal) =>
     await line.ask(signal, (host) =>
       host.spec.hidesProcesses === true

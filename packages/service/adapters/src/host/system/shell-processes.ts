@@ -3,6 +3,7 @@ import { sharedLimits } from "@trunkline/ports";
 import type { HostProcesses } from "@trunkline/ports";
 import { askShell, knownOr, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
+import { runAllowed } from "../../shell/privileges.ts";
 import { servicesCommand, servicesIn } from "./services.ts";
 
 export const shellProcesses = (shell: HostShell): HostProcesses => ({
@@ -34,11 +35,22 @@ export const shellProcesses = (shell: HostShell): HostProcesses => ({
         : undefined,
     );
   },
+  lastVmEnd: async (vmName, signal) =>
+    await unknownOnError(async () => {
+      const answer = await runAllowed(shell, ["tail", "-n", "20", `/var/log/libvirt/qemu/${vmName}.log`], signal);
+      return knownOr(answer.status === 0 ? lastEndIn(answer.stdout) : undefined, answer);
+    }),
   services: async (signal) =>
     await unknownOnError(async () =>
       servicesIn(await shell.run(servicesCommand, { timeoutMs: sharedLimits.shellMs, signal })),
     ),
 });
+
+/** libvirt writes these lines in qemuProcessLaunch and qemuProcessStop. */
+function lastEndIn(log: string): string | null {
+  const marks = [...log.matchAll(/^[\d-]+ [\d:.+]+: (?:starting up|shutting down, reason=(\w+))/gm)];
+  return marks.at(-1)?.[1] ?? null;
+}
 
 function startTimesIn(stdout: string): ReadonlyMap<string, string> {
   return new Map(

@@ -14,7 +14,7 @@ import { carryDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { awaitForwarding } from "./port-wait.ts";
 import { pauseLimitOf } from "./switch-over.ts";
-import { withOutage } from "./target-outage.ts";
+import { withRunTraces } from "./run-traces.ts";
 import { sharedLimits, unlessAborted } from "@trunkline/ports";
 
 const limits = {
@@ -271,8 +271,8 @@ export class EffectRunner {
       this.#source.domainState(vm, signal),
       this.#target.domainState(vm, signal),
     ]);
-    const reported = await withOutage(this.#world, this.#journal, this.#request, { source, target }, signal);
-    return { source, target: reported, ...(guest === undefined ? {} : { guest }) };
+    const answers = { source, target, ...(guest === undefined ? {} : { guest }) };
+    return await withRunTraces(this.#world, this.#journal, this.#request, answers, signal);
   }
 
   /** Only Confirm removes the source's definition, so a recovered migration still has it. */
