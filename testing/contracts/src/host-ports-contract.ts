@@ -130,6 +130,10 @@ export const hostPortsContract: readonly HostPortsClause[] = [
       const answers: Readonly<Record<string, Known<unknown> | undefined>> = {
         inodes: await files.inodes([image], never),
         imageLayout: await files.imageLayout(image, "raw", never),
+        describeFiles: await files.describeFiles([image], never),
+        findAccount: await files.findAccount("user", ["root"], never),
+        tryFolder: await files.tryFolder(folder, "raw", never),
+        preallocate: await files.preallocate(image, 512, never),
         tryOpen: await files.tryOpen(image, "raw", never),
         isLocked: await files.isLocked(image, never),
         flushDefinitions: await files.flushDefinitions(never),

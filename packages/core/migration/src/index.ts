@@ -56,6 +56,7 @@ export * from "./disk-move/settle.ts";
 export * from "./disk-move/state.ts";
 export * from "./disk-move/storage-links.ts";
 export * from "./disk-plan/copy-needs.ts";
+export * from "./disk-plan/new-image.ts";
 export * from "./disk-plan/place.ts";
 export { reservedBytes, roomFix } from "./disk-plan/room.ts";
 export * from "./disk-plan/size.ts";

@@ -9,7 +9,7 @@
  *    migration.
  * 5. Queries work during a transfer of the same host.
  */
-import type { CpuComparison, HostProcessor, RunningEmulator } from "@trunkline/migration";
+import type { CpuComparison, HostProcessor, ImageFile, RunningEmulator } from "@trunkline/migration";
 import type {
   ConsoleKind,
   CpuControl,
@@ -23,6 +23,7 @@ import type {
   HostFacts,
   HostName,
   HugePages,
+  NewImage,
   PowerReason,
   Renames,
   StorageCopy,
@@ -145,6 +146,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   openDisks(vms: readonly VmId[], signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly VmDisk[]>>;
   /** Creates an empty image, sparse except in a volume group. Fails if the file exists. */
   createVolume(volume: NewVolume, signal: AbortSignal): Promise<void>;
+  /** Needs no access of the login to the file. Returns undefined if no storage pool contains it. */
+  describeVolume?(path: string, signal: AbortSignal): Promise<ImageFile | undefined>;
   /** Deletes a volume. Does nothing if it does not exist. The caller must ensure that the volume is not in use. */
   removeVolume(path: string, signal: AbortSignal): Promise<void>;
 
@@ -284,8 +287,8 @@ export interface VmImages {
 
 export interface NewVolume {
   readonly path: string;
-  /** Image whose owner and mode the new one gets, if possible. With `dynamic_ownership = 0`, libvirt does not set them. */
-  readonly ownedLike?: string | undefined;
+  /** Left out if the file system refuses them. */
+  readonly permissions?: NewImage["permissions"];
   readonly format: string;
   readonly capacityBytes: number;
 }

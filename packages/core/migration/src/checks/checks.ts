@@ -17,7 +17,7 @@ import { guestTrafficPasses } from "./network/guest-traffic.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
-import { backingFilesTravel } from "./storage/image-contents.ts";
+import { backingFilesTravel, dataFilesShared } from "./storage/image-contents.ts";
 import { listenersOpen } from "./listening.ts";
 import { migrationNetwork } from "./network/migration-network.ts";
 import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
@@ -103,6 +103,7 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...machineOffered(facts),
   memoryFits(facts),
   ...disksReachable(facts),
+  ...dataFilesShared(facts),
   ...selinuxChecks(facts.target, facts.settings?.selinux),
   ...hostBoundParts(facts),
   ...hostPathsOnTarget(facts),

@@ -31,8 +31,8 @@ export function hostBoundParts(facts: MoveFacts): readonly CheckResult[] {
       rule: "host-space",
       severity: "block",
       subject: target,
-      message: `the disk of ${target} is full: libvirt there cannot write the files that it needs to start ${vm.name}`,
-      fix: `free disk space on ${target}, then try again; to see which disk is full: ${commandLine(["df", "-h", ...full])}`,
+      message: `libvirt on ${target} cannot write the files of ${vm.name}, because the file system of ${full.join(" and ")} is full or read-only`,
+      fix: `free disk space on ${target}, or repair the file system; on ${target}: ${commandLine(["df", "-h", ...full])}; findmnt -O ro`,
     });
   return results;
 }

@@ -26,6 +26,8 @@ export interface DiskMoveFacts {
   readonly room: Known<DiskRoomForecast>;
   /** Why the copy counts with the full size of the disk. */
   readonly sizeDoubt?: string | undefined;
+  /** From `describeNewImage`. */
+  readonly imageChecks?: readonly CheckResult[];
   /** Other hosts reach the old image, but not the new one. */
   readonly leavesSharedStorage?: boolean;
   /** The snapshots of libvirt that cover the disk. */
@@ -57,6 +59,7 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     placeIsFree(facts),
     roomOnTarget(facts),
     ...(facts.leavesSharedStorage === true ? [failoverEnds(facts.vm.name, facts.disk.target, facts.host)] : []),
+    ...(facts.imageChecks ?? []),
     snapshotsLost(facts),
     ...checkpointsLost(facts),
     ...notEncrypted(facts),

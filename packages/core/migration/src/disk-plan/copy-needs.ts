@@ -12,9 +12,9 @@ export interface CopyNeeds extends Pick<DiskRoom, "pool" | "fileSystem" | "avail
 
 /** Leaves out disks of unknown size or room, which the check `disk-copy` blocks. */
 export function copyNeedsOf(facts: MoveFacts): readonly CopyNeeds[] {
-  const copies = copiedDisks(facts).flatMap(({ to, size, room, leftover }) =>
+  const copies = copiedDisks(facts).flatMap(({ to, image, size, room, leftover }) =>
     size.known && room.known && room.value !== null
-      ? [{ ...room.value, to, bytes: neededBytesOf({ to }, size.value) - (leftover?.bytes ?? 0) }]
+      ? [{ ...room.value, to, bytes: neededBytesOf({ to, image }, size.value) - (leftover?.bytes ?? 0) }]
       : [],
   );
   return [...Map.groupBy(copies, ({ fileSystem }) => fileSystem)].flatMap(([fileSystem, all]) => {

@@ -1,5 +1,5 @@
 /** Calculates how a disk is copied and how much room the copy takes, for disk moves and migrations. */
-import type { DiskPlace, OfflineCopy } from "@trunkline/model";
+import type { OfflineCopy } from "@trunkline/model";
 import type { Known } from "../checks/known.ts";
 
 /** The parts of a disk that an image and its backing files map to data. */
@@ -50,12 +50,4 @@ export function copySize({ method, format, capacityBytes, allocatedBytes, belowB
   const copiedBytes = Math.min(fullBytes, Math.max(isTop ? ownBytes : bytes, filesBytes));
   const holes = holeBytes === 0 || isTop ? {} : { holeBytes };
   return { capacityBytes, allocatedBytes: copiedBytes, ...holes };
-}
-
-type Image = Pick<DiskPlace, "kind" | "format">;
-
-/** Only a whole file in the same format can be copied byte for byte. */
-export function offlineCopyOf(from: Image, to: Image, slice: OfflineCopy["slice"], isLayered: boolean): OfflineCopy {
-  const isAlike = from.kind === "file" && to.kind === "file" && from.format === to.format && slice === undefined;
-  return { method: isAlike && !isLayered ? "file" : "convert", ...(slice && { slice }) };
 }

@@ -1,3 +1,4 @@
+import type { DomainState } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { limits } from "../limits.ts";
 import { domainState } from "./domain-state.fixture.ts";
@@ -42,4 +43,14 @@ const off: readonly Row[] = [
 
 it.each(off)("a VM that was off: (%s, %s) is %s", (source, target, verdict) => {
   expect(settleIdle("off", domainState(source), domainState(target), context).kind).toBe(verdict);
+});
+
+it("a stopped VM stays on its source if the target cannot remove its definition, or never got one", () => {
+  const kindWith = (source: string, target: DomainState) =>
+    settleIdle("off", domainState(source), target, context).kind;
+  const kept = { kind: "present", power: "shutoff", reason: "other", job: "none", whyNotRemoved: "read-only" } as const;
+  const silent = { kind: "unreachable", why: "timeout", gotNoDefinition: true } as const;
+  expect([kindWith("shutoff", kept), kindWith("shutoff", silent)]).toEqual(["stayed", "stayed"]);
+  expect(kindWith("shutoff", { ...kept, power: "running" })).toBe("release-source");
+  expect(kindWith("absent", silent)).toBe("wait");
 });

@@ -40,6 +40,11 @@ function settlePaused(source: DomainState, target: DomainState, context: SettleC
 
 /** While both hosts have the definition, the source still has all files of the VM, so the source keeps it. */
 function settleStopped(source: DomainState, target: DomainState): SettleVerdict {
+  if (source.kind === "present" && target.kind === "unreachable" && target.gotNoDefinition === true)
+    return {
+      kind: "stayed",
+      why: "the source has the VM's definition, and the target, which does not answer, never got it",
+    };
   for (const [side, state] of [
     ["source", source],
     ["target", target],
@@ -52,6 +57,11 @@ function settleStopped(source: DomainState, target: DomainState): SettleVerdict 
       : { kind: "nowhere", why: "neither host has the VM's definition" };
   if (target.kind !== "present")
     return { kind: "stayed", why: "the source has the VM's definition, and the target has none" };
+  if (target.power === "shutoff" && target.whyNotRemoved !== undefined)
+    return {
+      kind: "stayed",
+      why: "the source has the VM and all of its files, and the target cannot remove its definition",
+    };
   if (target.power === "shutoff")
     return {
       kind: "discard-target",

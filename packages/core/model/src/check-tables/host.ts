@@ -24,8 +24,8 @@ export const hostTables = {
     ],
     "host-space": [
       block(
-        "the file system of `/etc/libvirt/qemu`, `/var/lib/libvirt/qemu` or `/var/log/libvirt/qemu` is full, so libvirt could not start the VM",
-        "free some space",
+        "the file system of `/etc/libvirt/qemu`, `/var/lib/libvirt/qemu` or `/var/log/libvirt/qemu` is full or read-only, so libvirt could not store or start the VM",
+        "free some space, or repair the file system",
       ),
     ],
     tpm: [

@@ -70,6 +70,7 @@ const rules = {
   "disk-encrypted": { ...other, block: "binding" },
   "disk-failover": other,
   "disk-place": { ...data, block: "binding" },
+  "disk-properties": other,
   "disk-reachable": { ...data, cause: "local-disk" },
   "disk-room": other,
   "disk-shared": { ...data, block: "binding" },

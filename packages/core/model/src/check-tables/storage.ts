@@ -24,6 +24,10 @@ export const storageTables = {
         "a network disk has the same address, but the target's access cannot be tested, as with an iSCSI secret or a private Ceph secret. A failover tries the start",
       ),
       block(
+        "a shared image keeps its data in a file outside its folder",
+        "the same file on the target; then accept the check",
+      ),
+      block(
         "a backing image is missing or different, unless `--copy-storage full` copies the disk",
         "shared storage, or a copy under the same name on the target",
       ),
@@ -63,6 +67,13 @@ export const storageTables = {
         "a folder as the place; or accept this, and make a full backup afterwards",
       ),
     ],
+    "disk-properties": [
+      warn(
+        "a copy cannot keep the [owner, preallocation or format options](../tasks/manage-storage.md#what-a-copy-keeps) of its image, or merges an image of several files into one",
+        "the message names the command for the new image",
+      ),
+      unknown("these properties could not be read", "a shell with root or sudo on both hosts"),
+    ],
     "disk-failover": [
       warn(
         "a copy takes a disk from shared to local storage, so no other host can restart the VM after a failure",
@@ -96,6 +107,10 @@ export const storageTables = {
         "the message has both reasons",
       ),
       block("the VM is off, and the disk has a backing image", "start the VM, then migrate it"),
+      block(
+        "the copy needs a new image in a format other than raw, qcow2 or QED, as for a VMDK of several files; or the VM is off, and an image in a format other than raw or qcow2 cannot be read",
+        "`trunkline disk move VM DISK --to POOL --format qcow2`",
+      ),
       block(
         "the disk is a volume, and its folder belongs to a pool with another name on the target",
         "the same name and folder on both hosts",
@@ -162,6 +177,7 @@ export const storageTables = {
         "the room does not suffice if the guest fills the disk, or if all disks of a folder or LVM pool grow to their full size",
       ),
     ],
+    "disk-properties": [warn("as for a migration")],
     "disk-failover": [warn("the disk goes from shared to local storage, which ends failover for its VM")],
     "disk-snapshots": [
       block("the disk has snapshots that libvirt lists. They name the old image"),

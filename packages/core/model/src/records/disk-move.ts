@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { ImageObservation } from "../vms/disk-identity.ts";
 import type { HostName, VmId } from "../ids.ts";
 import { checkSchema } from "./check.ts";
-import { diskPlaceSchema, offlineCopySchema } from "./disk-place.ts";
+import { diskPlaceSchema, newImageSchema, offlineCopySchema } from "./disk-place.ts";
 import { askedSchema } from "./move.ts";
 import { failureSchema } from "./move-report.ts";
 import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
@@ -34,6 +34,7 @@ export interface DiskMoveOptions extends RecordOf<typeof diskMoveOptionsSchema> 
 const plan = z.object({
   from: diskPlaceSchema,
   to: diskPlaceSchema,
+  image: newImageSchema.optional().describe("Properties that the new file takes from the old one."),
   capacityBytes: z.number().describe("Size of the disk in the guest."),
   allocatedBytes: z.number().describe("Part of the disk that is allocated in the old image."),
   synchronousWrites: z

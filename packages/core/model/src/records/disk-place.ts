@@ -25,3 +25,17 @@ export const offlineCopySchema = z.object({
     .describe("Part of the old file or device that contains the image. Absent: all of it."),
 });
 export interface OfflineCopy extends RecordOf<typeof offlineCopySchema> {}
+
+export const newImageSchema = z.object({
+  permissions: z
+    .object({ mode: z.number(), userId: z.number().optional(), groupId: z.number().optional() })
+    .optional()
+    .describe("Mode and owner, with the IDs of the host that gets the image. Absent: those of its storage pool."),
+  options: z.string().optional().describe("Options of `qemu-img create` that differ from its defaults."),
+  preallocatedBytes: z.number().optional().describe("Room that the file reserves. Absent: the image is thin."),
+  rawBytes: z
+    .number()
+    .optional()
+    .describe("The image begins as a raw file of this length, because libvirt may not create its format."),
+});
+export interface NewImage extends RecordOf<typeof newImageSchema> {}

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { diskPlaceSchema, offlineCopySchema } from "./disk-place.ts";
+import { diskPlaceSchema, newImageSchema, offlineCopySchema } from "./disk-place.ts";
 import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
 import { transportSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, vmIdText } from "./record.ts";
@@ -108,6 +108,7 @@ const diskCopy = z.object({
     .optional()
     .describe("The target had no such file before, so the migration created the file. Absent: unknown."),
   to: diskPlaceSchema.optional().describe("The new image. Absent: a file with the same format."),
+  image: newImageSchema.optional().describe("Properties that the new file takes from the old one."),
   offline: offlineCopySchema.optional().describe("Only if the VM is off."),
   sourceFile: z
     .object({ inode: z.string(), bytes: z.number(), modifiedS: z.number().optional() })

@@ -48,8 +48,12 @@ export interface CarriedDescriptions {
 export interface ImageContents {
   /** Nearest first. */
   readonly backingChain: readonly DiskBacking[];
-  /** External files in which qcow2 images of the chain keep their data. */
+  /** Further files in which images of the chain keep their data: data files of qcow2, and extents of VMDK. */
   readonly dataFiles?: readonly string[];
+  /** Size of the disk in the guest. */
+  readonly capacityBytes?: number | undefined;
+  /** Only for qcow2: the options of `qemu-img create` that differ from its defaults, such as `cluster_size=4096`. */
+  readonly options?: readonly string[];
   /** Names of the snapshots inside the image, without those of its backing images. */
   readonly snapshots: readonly string[];
 }

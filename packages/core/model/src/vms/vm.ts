@@ -28,8 +28,15 @@ export type DomainState =
       readonly job: JobKind;
       /** The VM is off after an orderly shutdown. Absent: no, or unknown. */
       readonly hasShutDown?: boolean;
+      /** Why the target of a stopped VM's move has repeatedly refused to remove its definition. */
+      readonly whyNotRemoved?: string;
     }
-  | { readonly kind: "unreachable"; readonly why: string };
+  | {
+      readonly kind: "unreachable";
+      readonly why: string;
+      /** The move of a stopped VM has never sent the definition to this target. Absent: it may have. */
+      readonly gotNoDefinition?: true;
+    };
 
 /** Whether a QEMU process has the VM's memory and disks. Only the guest of a `running` VM executes. */
 const occupiesHost: Readonly<Record<PowerState, boolean>> = {

@@ -1,9 +1,10 @@
-/** Identifies and tests the disk images of one host. Only the methods for markers, copies and RBD images change one. */
+/** Identifies and tests the disk images of one host. Only the methods for markers, copies, new images and RBD images change one. */
 import type { ImageLayout, Known, MappedData } from "@trunkline/migration";
 import type { ImageContents, ImageObservation } from "@trunkline/model";
 import type { DiskSize } from "../hypervisor.ts";
 import type { CephImages } from "./ceph-images.ts";
 import type { ImageCopies, ImageCopySource } from "./image-copies.ts";
+import type { NewImages } from "./new-images.ts";
 import type { QemuUserFiles } from "./qemu-user-files.ts";
 
 export interface MarkerReading {
@@ -29,7 +30,7 @@ export interface Overlay {
   readonly backing: string | undefined;
 }
 
-export interface HostFiles extends CephImages, ImageCopies {
+export interface HostFiles extends CephImages, ImageCopies, NewImages {
   readonly asQemuUser?: QemuUserFiles;
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;

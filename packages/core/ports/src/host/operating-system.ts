@@ -6,7 +6,7 @@ import type { HostProfile, Version, VmStarter } from "@trunkline/model";
 export interface ResourceFacts {
   /** Includes the caches that Linux and ZFS can free at once, which libvirt does not report. */
   readonly availableMiB: Known<number>;
-  /** Folders of libvirt on full file systems, where libvirt could not start a VM. */
+  /** Folders of libvirt that are full or read-only, so that libvirt could not store or start a VM. */
   readonly fullFolders: Known<readonly string[]>;
   readonly listening: MoveFacts["targetListening"];
   /** The vsock addresses of all QEMU processes. */

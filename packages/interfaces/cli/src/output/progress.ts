@@ -44,7 +44,8 @@ const unusualPhases: ReadonlySet<string> = new Set(["post-copy", "reconciling", 
 export function progressPrinter(options: ProgressOptions): MovePrinter {
   const { verbose, bar = new ProgressBar(), now = () => performance.now() } = options;
   const startedMs = now();
-  let printed = { text: "", quarter: 0, atMs: verbose ? Number.NEGATIVE_INFINITY : startedMs };
+  const printedTexts = new Set<string>();
+  let printed = { quarter: 0, atMs: verbose ? Number.NEGATIVE_INFINITY : startedMs };
   let shown: Progress = { ratio: 0, remainingMs: undefined, activity: "checking" };
   let prediction: Prediction | undefined;
 
@@ -52,10 +53,10 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
     shown = { ...shown, ...change };
     bar.show(shown);
   };
-  // The controller polls both hosts twice a second. Prints only changes.
+  // The controller polls both hosts twice a second, and may alternate between a remedy and its error.
   const printOnce = (text: string, prefix = ""): void => {
-    if (text !== printed.text) bar.line(`  ${prefix}${text}`);
-    printed = { ...printed, text };
+    if (!printedTexts.has(text)) bar.line(`  ${prefix}${text}`);
+    printedTexts.add(text);
   };
   return {
     begin: (title, detail) => {
@@ -90,7 +91,7 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
       bar.line(verbose ? `            ${transferText(transfer)}` : `  copied ${progressText(shown)}`);
     },
     remark: (text) => {
-      if (verbose || !text.startsWith(noHandoverRemark)) bar.line(`  ${text}`);
+      if (verbose || !text.startsWith(noHandoverRemark)) printOnce(text);
     },
     waits: (reasons) => {
       if (reasons.length === 0) return;

@@ -15,6 +15,7 @@ import {
 } from "@trunkline/libvirt";
 import type { Connection, Dom, ProcedureArgs, ProcedureName, ProcedureResult } from "@trunkline/libvirt";
 import type { CpuComparison, HostProcessor, RunningEmulator } from "@trunkline/migration";
+import type { ImageFile } from "@trunkline/migration";
 import { TrunklineError, messageOf, vmSummaryOf } from "@trunkline/model";
 import type {
   ConsoleKind,
@@ -110,7 +111,7 @@ import { networksOf } from "./networks.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
 import { activeImages, openDisks } from "./storage/active-images.ts";
-import { createVolume, diskSizes, removeVolume, roomFor } from "./storage/storage.ts";
+import { createVolume, describeVolume, diskSizes, removeVolume, roomFor } from "./storage/storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./storage/snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage/storage-pools.ts";
 import { catchUp, resumeVm } from "./resume-vm.ts";
@@ -501,6 +502,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     await this.#on(`create ${volume.path}`, signal, async (connection) => {
       await createVolume(connection, volume, signal);
     });
+  }
+
+  async describeVolume(path: string, signal: AbortSignal): Promise<ImageFile | undefined> {
+    return await this.#on(
+      `describe ${path}`,
+      signal,
+      async (connection) => await describeVolume(connection, path, signal),
+    );
   }
 
   async removeVolume(path: string, signal: AbortSignal): Promise<void> {

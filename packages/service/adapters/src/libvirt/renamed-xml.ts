@@ -87,7 +87,7 @@ function withImage(layer: XmlElement, image: DiskBacking): XmlElement {
 function asCopy(disk: XmlElement, { format, sliceBytes }: NonNullable<Renames["images"][number]["copy"]>): XmlElement {
   const without = (node: XmlElement, name: string): XmlElement =>
     mapElements(node, (child) => (child.name === name ? undefined : child));
-  const whole = without(find(disk, "source") ?? element("source"), "slices");
+  const whole = without(without(find(disk, "source") ?? element("source"), "slices"), "dataStore");
   const driver = find(disk, "driver") ?? element("driver", { name: "qemu" });
   const source = sliceBytes === undefined ? whole : set(whole, sliceOfSize(sliceBytes));
   // Only qcow2 has a metadata cache.

@@ -17,7 +17,14 @@ import { readFileNeeds } from "../facts/disks/disk-users.ts";
 import { placeOfCephImage } from "../facts/disks/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
-import { createImage, isUnlistedFile, isZeroed, removeImage } from "./image-files.ts";
+import {
+  createImage,
+  isUnlistedFile,
+  isZeroed,
+  preallocateImage,
+  removeImage,
+  requireWholeCopy,
+} from "./image-files.ts";
 import { noteLeftover } from "./note-leftover.ts";
 import { progressOf, withOfflineCopy } from "./offline-copy.ts";
 
@@ -69,8 +76,7 @@ export class DiskEffects {
         return await this.#try("made", async () => {
           if (plan.to.ceph !== undefined)
             return await this.#files().createCephImage(plan.to.ceph, plan.capacityBytes, signal);
-          const ownedLike = plan.from.kind === "file" && plan.to.kind === "file" ? plan.from.path : undefined;
-          await createImage(world, request.host, { ...plan.to, capacityBytes: plan.capacityBytes, ownedLike }, signal);
+          await createImage(world, request.host, plan, signal);
         });
       case "start-copy":
         return await this.#try("copy-started", async () => {
@@ -127,7 +133,8 @@ export class DiskEffects {
 
   /** Asks for the locks again, because the journal may have taken long since the last answer. */
   async #storeCopy(signal: AbortSignal): Promise<void> {
-    const { id, vm, disk, plan } = this.#options.request;
+    const { id, host, vm, disk, plan } = this.#options.request;
+    await requireWholeCopy(this.#options.world, [host, host], plan, signal);
     const copy = await this.#files().imageCopy(id, signal);
     if (!copy.known || copy.value.kind !== "ready")
       throw new TrunklineError("host.failed", copy.known ? "the copy has ended" : copy.why);
@@ -179,7 +186,9 @@ export class DiskEffects {
     await Promise.all([tryRead(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
     // The locks have kept the old image as it was copied until it is recorded.
     await this.#unlock();
-    return { kind: "proved", sight: await this.#observe(), note: null };
+    const thin = await preallocateImage(world, host, plan, this.#deadline());
+    const note = thin === undefined ? null : `${thin.message}. To reserve it ${thin.fix}`;
+    return { kind: "proved", sight: await this.#observe(), note };
   }
 
   /**

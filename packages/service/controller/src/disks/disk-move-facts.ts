@@ -24,7 +24,7 @@ export async function gatherDiskFacts(
   }: { readonly alsoDefinedOn: readonly HostName[]; readonly arriving: readonly ArrivingDisk[] },
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
-  const { plan, storedPath, obstacle, sizeDoubt } = planned;
+  const { plan, storedPath, obstacle, sizeDoubt, imageChecks } = planned;
   const { host } = vm;
   const hypervisor = world.hypervisor(host);
   const [parts, users, content, checkpoints, room, cephUse, leavesShared] = await Promise.all([
@@ -56,6 +56,7 @@ export async function gatherDiskFacts(
     content,
     room,
     sizeDoubt,
+    imageChecks,
     leavesSharedStorage: leavesShared,
     ...snapshotsOf(parts, disk),
     ...(cephUse && {

@@ -1,7 +1,8 @@
 import { basename, dirname } from "node:path";
 import { findPool, freeName, groupAt, placeIn, takesNewImages, unknown } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, defined } from "@trunkline/model";
 import type {
+  CheckResult,
   DiskFormat,
   DiskMovePlan,
   DiskPlace,
@@ -11,11 +12,11 @@ import type {
 } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
-import { measureCopy } from "../facts/disks/copy-size.ts";
 import { identifyFiles } from "../facts/disks/identify-files.ts";
 import { isInCephPool } from "../facts/disks/network-disks.ts";
+import { planNewImage } from "../facts/disks/plan-new-image.ts";
 import { readDiskSizes } from "../facts/disks/stalled-storage.ts";
-import { planOfflineCopy, requireLockable } from "./offline-copy.ts";
+import { requireLockable, whyNoOfflineCopy } from "./offline-copy.ts";
 
 export interface DiskMoveBody {
   readonly vm: VmObservation;
@@ -26,6 +27,7 @@ export interface DiskMoveBody {
 
 export interface DiskMoveTarget {
   readonly plan: DiskMovePlan;
+  readonly imageChecks?: readonly CheckResult[];
   /** Image that the next start of the VM uses. */
   readonly storedPath: string | undefined;
   readonly pools: readonly StoragePoolReading[];
@@ -80,16 +82,17 @@ export async function planDiskMove(
   const from = { ...image, pool: pool?.name ?? null };
   const target = await placeFor(world, { vm, disk, to, format }, { from, pools }, signal);
   if (live === undefined) requireLockable(vm, disk, target);
-  const files = world.files(vm.host);
-  const stopped = live === undefined ? await planOfflineCopy(files, { from, to: target, slice }, signal) : undefined;
-  const method = stopped?.offline.method ?? "mirror";
-  const { capacityBytes, allocatedBytes, doubt } = await measureCopy(files, { from, slice, method, reported }, signal);
+  const about = { vmName: vm.name, disk, source: vm.host, target: vm.host, isLive: live !== undefined };
+  const copy = await planNewImage(world, { ...about, from, to: target, slice, reported }, signal);
+  const { offline, imageChecks, size } = copy;
+  const { capacityBytes, allocatedBytes, doubt } = size;
   return {
-    plan: { from, to: target, capacityBytes, allocatedBytes, ...(stopped && { offline: stopped.offline }) },
+    plan: { from, to: target, capacityBytes, allocatedBytes, ...defined({ image: copy.image, offline }) },
+    imageChecks,
     storedPath: stored?.path,
     pools,
     isGivenDevice: target.path === to,
-    obstacle: stopped?.obstacle,
+    obstacle: offline && (await whyNoOfflineCopy(world.files(vm.host), { from, ...offline }, signal)),
     sizeDoubt: doubt,
   };
 }

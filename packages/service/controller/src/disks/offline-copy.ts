@@ -1,21 +1,10 @@
 /** Plans and observes the copy of a disk whose VM is off. The host locks the images, so that the VM cannot start meanwhile. */
-import { offlineCopyOf, unknown } from "@trunkline/migration";
+import { unknown } from "@trunkline/migration";
 import type { DiskObservation } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskMovePlan, DiskMoveRequest, OfflineCopy, VmObservation } from "@trunkline/model";
+import type { DiskMovePlan, DiskMoveRequest, VmObservation } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { DiskCopyProgress, DiskImageRef, DiskPlaces, HostFiles, ImageCopyState } from "@trunkline/ports";
-
-interface OfflinePlan {
-  readonly offline: OfflineCopy;
-  /** Why the host cannot copy the image. Undefined: it can. */
-  readonly obstacle: string | undefined;
-}
-
-interface OfflineQuestion extends Pick<DiskPlaces, "slice"> {
-  readonly from: DiskImageRef;
-  readonly to: DiskImageRef;
-}
+import type { DiskCopyProgress, DiskImageRef, HostFiles, ImageCopySource, ImageCopyState } from "@trunkline/ports";
 
 /** Only files and devices have locks that keep a VM from starting. @throws vm.not-running. */
 export function requireLockable({ name }: Pick<VmObservation, "name">, disk: string, { path }: DiskImageRef): void {
@@ -27,15 +16,14 @@ export function requireLockable({ name }: Pick<VmObservation, "name">, disk: str
   );
 }
 
-export async function planOfflineCopy(
+/** Returns why the host cannot copy the image, or undefined. */
+export async function whyNoOfflineCopy(
   files: HostFiles | undefined,
-  { from, to, slice }: OfflineQuestion,
+  source: ImageCopySource,
   signal: AbortSignal,
-): Promise<OfflinePlan> {
-  const image = from.format === "raw" ? undefined : await files?.readImage(from.path, from.format, signal);
-  const offline = offlineCopyOf(from, to, slice, image?.known === true && image.value.backingChain.length > 0);
-  const able = (await files?.canCopyImage({ source: { from, ...offline } }, signal)) ?? unknown(noShell);
-  return { offline, obstacle: able.known ? undefined : able.why };
+): Promise<string | undefined> {
+  const able = (await files?.canCopyImage({ source }, signal)) ?? unknown(noShell);
+  return able.known ? undefined : able.why;
 }
 
 /** Adds the state of the copy to libvirt's answer about the VM. Pure. */

@@ -4,28 +4,36 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { TrunklineError } from "@trunkline/model";
-import type { MoveRequest, VmId } from "@trunkline/model";
+import type { DomainState, MoveRequest, VmId } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
 import { diskProgress } from "../state/move-events.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { StoppedDisks, endStoppedCopies } from "./copy/stopped-disks.ts";
 
+const limits = {
+  /** Refusals after which the definition stays on the target. A single one may come from another job of libvirt. */
+  removals: 3,
+} as const;
+
 interface StoppedMove {
   readonly observer?: Pick<MoveObserver, "progress" | "remark"> | undefined;
   /** Aborting ends the move, unless the target is already getting the definition. */
   readonly cancelled: AbortSignal;
+  readonly onTarget?: TargetDefinition;
 }
 
 export async function moveStoppedVm(
   world: World,
   request: MoveRequest,
-  { observer, cancelled }: StoppedMove,
+  { observer, cancelled, onTarget }: StoppedMove,
   signal: AbortSignal,
 ): Promise<void> {
   const { vm, vmName: name, source, target, plan, renames } = request;
-  const move = async (beforeCommit?: () => Promise<void>): Promise<void> =>
+  const move = async (beforeCommit?: () => Promise<void>): Promise<void> => {
+    onTarget?.noteSending();
     await moveDefinitionWithFiles(world, [source, target], { id: vm, name, renames, beforeCommit }, signal);
+  };
   if (plan?.disks === undefined) return await move();
   const copying = AbortSignal.any([signal, cancelled]);
   const definedDisks = async () => (await world.hypervisor(source).describeVm(vm, copying))?.disks;
@@ -44,6 +52,37 @@ export async function moveStoppedVm(
     });
   } finally {
     await endStoppedCopies(world, request);
+  }
+}
+
+/** Remembers what this process has done with the definition on the target, which the target's answers do not show. */
+export class TargetDefinition {
+  #isUnsent = false;
+  readonly #refusals: string[] = [];
+
+  /** Only the process that begins a move knows that nothing was sent before. */
+  noteBeginning(): void {
+    this.#isUnsent = true;
+  }
+
+  noteSending(): void {
+    this.#isUnsent = false;
+  }
+
+  /** @throws host.failed, host.unreachable. */
+  async remove(target: Hypervisor, vm: VmId, signal: AbortSignal): Promise<void> {
+    try {
+      await removeDefinition(target, vm, signal);
+    } catch (error) {
+      if (error instanceof TrunklineError && error.code === "host.failed") this.#refusals.push(error.message);
+      throw error;
+    }
+  }
+
+  addTo(state: DomainState): DomainState {
+    if (state.kind === "unreachable" && this.#isUnsent) return { ...state, gotNoDefinition: true };
+    const whyNotRemoved = this.#refusals[limits.removals - 1];
+    return state.kind === "present" && whyNotRemoved !== undefined ? { ...state, whyNotRemoved } : state;
   }
 }
 

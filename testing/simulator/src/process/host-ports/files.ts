@@ -1,4 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
+import type { ImageFile } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
@@ -61,6 +62,26 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       const bytes = imageAt(host, path)?.heldBytes;
       return bytes === undefined ? unknown(missing(path)) : known({ bytes, ownBytes: bytes, holeBytes: 0 });
     }),
+  describeFiles: async (paths, signal) =>
+    await line.ask<readonly ImageFile[]>(signal, (host) => {
+      const images = paths.flatMap((path) => imageAt(host, path) ?? []);
+      if (images.length < paths.length) return unknown(missing(paths.join(" or ")));
+      const ofRoot = { mode: 0o600, userId: 0, groupId: 0 };
+      return known(images.map(({ heldBytes }) => ({ ...ofRoot, bytes: heldBytes, allocatedBytes: heldBytes })));
+    }),
+  findAccount: async (_kind, _keys, signal) => await line.lacks("users and groups", signal),
+  tryFolder: async (_folder, _format, signal) => await line.ask(signal, () => known({ canPreallocate: true })),
+  formatImage: async (_image, _options, signal) => {
+    await line.reach(signal);
+    throw new TrunklineError("host.failed", notSimulated("options of images"));
+  },
+  preallocate: async (path, bytes, signal) =>
+    await line.ask<true>(signal, (host) => {
+      const image = imageAt(host, path);
+      if (image === undefined) return unknown(missing(path));
+      image.heldBytes = Math.max(image.heldBytes, bytes);
+      return known(true);
+    }),
   canCopyImage: async ({ source }, signal) =>
     await line.ask<true>(signal, (host) =>
       source === undefined || imageAt(host, source.from.path) !== undefined
@@ -92,7 +113,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       const image = imageAt(host, path);
       return image === undefined
         ? unknown(missing(path))
-        : known({ backingChain: [], snapshots: image.snapshots ?? [] });
+        : known({ backingChain: [], capacityBytes: image.capacityBytes, snapshots: image.snapshots ?? [] });
     }),
   isLocked: async (path, signal) =>
     await line.ask(signal, (host) => {

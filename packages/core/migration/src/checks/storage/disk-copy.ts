@@ -27,7 +27,7 @@ export const copiedDisks = (facts: MoveFacts): readonly LocalDisk[] =>
  */
 export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
   copiedDisks(facts).flatMap((disk): readonly DiskCopy[] => {
-    const { target, path, to, size, offline, sourceFile } = disk;
+    const { target, path, to, size, offline, image, sourceFile } = disk;
     const { kind } = foundOnTarget(facts, target);
     const isOther = kind === "different" || kind === "copy";
     const isFull = facts.storage?.copy === "full";
@@ -39,7 +39,7 @@ export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
     const { capacityBytes, allocatedBytes } = size.value;
     const format = facts.vm.disks.find((one) => one.target === target)?.format;
     const targetPath = to.path === path ? undefined : to.path;
-    const optional = defined({ targetPath, offline, sourceFile, replaces, isNewOnTarget: isNew || undefined });
+    const optional = defined({ targetPath, image, offline, sourceFile, replaces, isNewOnTarget: isNew || undefined });
     return [{ target, path, capacityBytes, allocatedBytes, format, to, ...optional }];
   });
 
@@ -60,7 +60,9 @@ export function renamesWithCopies(facts: MoveFacts): Renames | undefined {
     const extentBytes = room.known ? room.value?.extentBytes : undefined;
     // QEMU copies only between equal sizes, and the guest must not see the former content of the rest.
     const isLarger = to.kind === "block" && (extentBytes === undefined || capacityBytes % extentBytes !== 0);
-    const isPlain = !isLarger && slice === undefined && (own.backingChain ?? []).length === 0;
+    const contents = facts.images?.get(target);
+    const hasDataFiles = contents?.known === true && contents.value.dataFiles !== undefined;
+    const isPlain = !isLarger && slice === undefined && (own.backingChain ?? []).length === 0 && !hasDataFiles;
     const renamed = renameOfImage(own.backing, renames);
     if (renamed === undefined && isPlain && to.format === own.format) return [];
     const copy = { format: to.format, ...(isLarger ? { sliceBytes: capacityBytes } : {}) };
@@ -117,6 +119,7 @@ export function disksCopied(facts: MoveFacts): readonly CheckResult[] {
     .filter((disk) => whyShared(facts, disk)?.severity !== "block")
     .flatMap((disk): readonly CheckResult[] => [
       { rule: "disk-copy", subject: `${facts.vm.name}/${disk.target}`, ...verdictOn(facts, disk) },
+      ...(disk.imageChecks ?? []),
       ...(disk.leavesSharedStorage === true ? [failoverEnds(facts.vm.name, disk.target, facts.target)] : []),
     ]);
 }
@@ -234,9 +237,9 @@ function placeFor(
   );
 }
 
-/** Returns the room that a copy takes at first. A logical volume counts with its full size. */
-export const neededBytesOf = ({ to }: Pick<LocalDisk, "to">, size: CopySize): number =>
-  to.kind === "block" ? size.capacityBytes : size.allocatedBytes;
+/** Returns the room that a copy takes at first. A logical volume or preallocated file counts with its full size. */
+export const neededBytesOf = ({ to, image }: Pick<LocalDisk, "to" | "image">, size: CopySize): number =>
+  to.kind === "block" ? size.capacityBytes : Math.max(size.allocatedBytes, image?.preallocatedBytes ?? 0);
 
 /**
  * All disks for one file system must fit together: the disks of this VM, and the rest of those that other moves copy
@@ -255,7 +258,7 @@ function roomIn(facts: MoveFacts, disk: LocalDisk, size: CopySize, room: DiskRoo
     neededBytes: neededBytesOf(disk, size),
     fullBytes: size.capacityBytes,
     availableBytes: Math.max(0, room.availableBytes + freedBytes - takenBytes),
-    promisedBytes: sumOf(others, (other) => other.size.capacityBytes - neededBytesOf(other, other.size)),
+    promisedBytes: sumOf(others, (other) => Math.max(0, other.size.capacityBytes - neededBytesOf(other, other.size))),
   });
   const companions = [
     ...(others.length === 0 ? [] : [`${countText(others.length, "other disk")} of ${vm.name}`]),

@@ -1,7 +1,8 @@
 /** Checks the backing files and snapshots that only the images of a VM record. */
 import { commandLine, countText } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
-import { copiedDisks, foundOnTarget } from "./disk-copy.ts";
+import { folderOf } from "../../disk-plan/place.ts";
+import { copiedDisks, foundOnTarget, howToCompare } from "./disk-copy.ts";
 import type { MoveFacts } from "../facts.ts";
 
 const isOff = ({ sourceState }: MoveFacts): boolean =>
@@ -25,6 +26,21 @@ export function backingFilesTravel(facts: MoveFacts): readonly CheckResult[] {
     const message = `it is unknown whether ${disk} has backing files that ${target} lacks: ${image.why}`;
     const fix = `on ${source}: qemu-img info --backing-chain with the path of the image`;
     return [{ rule: "disk-reachable", severity: "unknown", subject, message, fix }];
+  });
+}
+
+/** The proof for a shared image covers its folder. qemu-img opens such an image even without its data file. */
+export function dataFilesShared(facts: MoveFacts): readonly CheckResult[] {
+  const { vm, target, images } = facts;
+  return vm.disks.flatMap(({ target: disk, backing, backingChain = [] }): readonly CheckResult[] => {
+    const image = images?.get(disk);
+    if (image?.known !== true || backing.kind !== "file" || foundOnTarget(facts, disk).kind !== "same") return [];
+    const folders = [backing, ...backingChain].flatMap((layer) => ("path" in layer ? folderOf(layer.path) : []));
+    const outside = image.value.dataFiles?.find((path) => !folders.includes(folderOf(path)));
+    if (outside === undefined) return [];
+    const message = `${backing.path} keeps its data in ${outside}, and nothing proves that ${target} has the same file`;
+    const fix = `${howToCompare(outside)}. If it is the same file, migrate with --accept disk-reachable`;
+    return [{ rule: "disk-reachable", severity: "block", subject: `${vm.name}/${disk}`, message, fix }];
   });
 }
 

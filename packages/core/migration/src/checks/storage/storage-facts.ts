@@ -1,4 +1,4 @@
-import type { DiskCopy, DiskPlace, OfflineCopy, StorageCopy } from "@trunkline/model";
+import type { CheckResult, DiskCopy, DiskPlace, NewImage, OfflineCopy, StorageCopy } from "@trunkline/model";
 import type { CopySize } from "../../disk-plan/size.ts";
 import type { Known } from "../known.ts";
 
@@ -109,6 +109,9 @@ export interface LocalDisk {
   readonly slice?: OfflineCopy["slice"];
   /** Only if the VM is off. */
   readonly offline?: OfflineCopy | undefined;
+  /** Both are from `describeNewImage`. */
+  readonly image?: NewImage | undefined;
+  readonly imageChecks?: readonly CheckResult[];
   readonly sourceFile?: DiskCopy["sourceFile"];
   readonly users: DiskUsers;
   readonly size: Known<CopySize>;

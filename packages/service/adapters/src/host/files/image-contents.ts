@@ -6,11 +6,26 @@ import type { Known } from "@trunkline/migration";
 import type { DiskBacking, ImageContents } from "@trunkline/model";
 import type { DiskSize } from "@trunkline/ports";
 
+const formatDetails = z.object({
+  "data-file": z.string().optional(),
+  extents: z.array(z.object({ filename: z.string() })).optional(),
+  "lazy-refcounts": z.boolean().optional(),
+  "refcount-bits": z.number().optional(),
+  "extended-l2": z.boolean().optional(),
+  "compression-type": z.string().optional(),
+});
+
 export const imageHeader = z.object({
   snapshots: z.array(z.object({ name: z.string() })).default([]),
-  "format-specific": z.object({ data: z.object({ "data-file": z.string().optional() }) }).optional(),
+  "format-specific": z.object({ data: formatDetails }).optional(),
 });
-const image = imageHeader.extend({ filename: z.string() });
+const image = imageHeader.extend({
+  filename: z.string(),
+  format: z.string().optional(),
+  "virtual-size": z.number().optional(),
+  "cluster-size": z.number().optional(),
+});
+type Image = z.output<typeof image>;
 const chain = z.tuple([image], image);
 
 export function imageContentsIn(json: string): Known<ImageContents> {
@@ -20,11 +35,11 @@ export function imageContentsIn(json: string): Known<ImageContents> {
   // The name of a network image may contain a password, so it is not shown.
   if (below.some(({ filename }) => !filename.startsWith("/")))
     return unknown("a backing image is not a file or device");
-  const dataFiles = parsed.data.flatMap((layer) => {
-    const name = layer["format-specific"]?.data["data-file"];
-    return name === undefined ? [] : resolve(dirname(layer.filename), name);
-  });
+  const dataFiles = parsed.data.flatMap(dataFilesOf);
+  const options = own.format === "qcow2" ? optionsOf(own) : [];
   return known({
+    capacityBytes: own["virtual-size"],
+    ...(options.length > 0 ? { options } : {}),
     ...(dataFiles.length > 0 ? { dataFiles } : {}),
     backingChain: below.map(({ filename: path }): DiskBacking => ({
       kind: path.startsWith("/dev/") ? "block" : "file",
@@ -32,6 +47,27 @@ export function imageContentsIn(json: string): Known<ImageContents> {
     })),
     snapshots: own.snapshots.map(({ name }) => name),
   });
+}
+
+/** A VMDK in one file names itself as its only extent. */
+function dataFilesOf({ filename, "format-specific": details }: Image): readonly string[] {
+  const { "data-file": dataFile, extents = [] } = details?.data ?? {};
+  const names = [...(dataFile === undefined ? [] : [dataFile]), ...extents.map((extent) => extent.filename)];
+  return [...new Set(names.filter((name) => name !== filename).map((name) => resolve(dirname(filename), name)))];
+}
+
+/** Leaves out `compat`: a new image needs version 3 of qcow2 to stay thin. The defaults are those of qemu-img(1). */
+function optionsOf({ "cluster-size": clusterBytes, "format-specific": details }: Image): readonly string[] {
+  const options: readonly (readonly [name: string, value: string | number | boolean | undefined, usual: unknown])[] = [
+    ["cluster_size", clusterBytes, 65_536],
+    ["lazy_refcounts", details?.data["lazy-refcounts"], false],
+    ["refcount_bits", details?.data["refcount-bits"], 16],
+    ["extended_l2", details?.data["extended-l2"], false],
+    ["compression_type", details?.data["compression-type"], "zlib"],
+  ];
+  return options.flatMap(([name, value, usual]) =>
+    value === undefined || value === usual ? [] : `${name}=${value === true ? "on" : value}`,
+  );
 }
 
 const sized = z.object({ filename: z.string(), "virtual-size": z.number(), "actual-size": z.number().optional() });

@@ -12,6 +12,8 @@ const limits = {
   changeMs: 60_000,
 } as const;
 
+const sectorBytes = 512;
+
 const report = "--noheadings --nosuffix --units b --separator ,";
 const listScript = [
   "command -v vgs >/dev/null || exit 0;",
@@ -37,7 +39,8 @@ export function logicalVolumes(shell: HostShell): LogicalVolumes {
         return knownOr(groupsIn(answer), answer);
       }),
     createThinVolume: async (path, thinPool, bytes, signal) => {
-      const size = ["--virtualsize", `${bytes}b`];
+      // lvcreate takes only whole sectors, but a raw file may have any length.
+      const size = ["--virtualsize", `${Math.ceil(bytes / sectorBytes) * sectorBytes}b`];
       const command = ["lvcreate", "--name", basename(path), ...size, "--thin", `${groupOf(path)}/${thinPool}`];
       await change(`create ${path}`, command, signal);
     },

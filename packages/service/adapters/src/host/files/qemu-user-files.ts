@@ -8,7 +8,9 @@ import { qemuUserScript, runAllowed, scriptAsRoot } from "../../shell/privileges
 
 /** `set -C` refuses an existing file, which qemu-img would overwrite. */
 const createScript =
-  'umask 077; set -C; : >"$1" || exit; qemu-img create -q -f "$2" "$1" "$3" || { rm -f "$1"; exit 1; }';
+  'umask 077; set -C; : >"$1" || exit; qemu-img create -q -f "$2" "$1" "$3" && chmod "$4" "$1" || { rm -f "$1"; exit 1; }';
+
+const ownerAccess = 0o600;
 
 export function qemuUserFiles(shell: HostShell): QemuUserFiles {
   const run = async (command: readonly string[], signal: AbortSignal): Promise<ShellResult> =>
@@ -24,8 +26,12 @@ export function qemuUserFiles(shell: HostShell): QemuUserFiles {
       throw new TrunklineError("host.failed", `the user of QEMU could not ${doing}: ${errorOutputOf(answer)}`);
   };
   return {
-    create: async ({ path, format, capacityBytes }, signal) =>
-      await change(`create ${path}`, ["sh", "-c", createScript, "sh", path, format, String(capacityBytes)], signal),
+    create: async ({ path, format, capacityBytes, permissions }, signal) => {
+      // The file belongs to the user of QEMU, whoever owned the old one.
+      const mode = ((permissions?.mode ?? 0) | ownerAccess).toString(8);
+      const words = [path, format, String(capacityBytes), mode];
+      await change(`create ${path}`, ["sh", "-c", createScript, "sh", ...words], signal);
+    },
     remove: async (path, signal) => await change(`delete ${path}`, ["rm", "-f", "--", path], signal),
     exists: async (path, signal) =>
       await unknownOnError(async () => {

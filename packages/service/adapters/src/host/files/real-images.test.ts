@@ -97,3 +97,40 @@ it("the mapped data includes compressed backing files and preallocated clusters,
   rmSync(join(folder, "cloud"));
   expect(await mapped("clone")).toMatchObject({ known: false, why: expect.stringContaining("cloud") as string });
 });
+
+it.each([
+  ["vmdk", "subformat=monolithicSparse", {}],
+  ["vmdk", "subformat=monolithicFlat", { dataFiles: [join(folder, "parts-flat")] }],
+  ["vmdk", "subformat=twoGbMaxExtentSparse", { dataFiles: [join(folder, "parts-s001")] }],
+  ["qcow2", "compat=0.10", {}],
+  ["qcow2", `data_file=${folder}/data`, { dataFiles: [join(folder, "data")] }],
+  ["qcow2", "cluster_size=2M,lazy_refcounts=on", { options: ["cluster_size=2097152", "lazy_refcounts=on"] }],
+])("a %s image with %s names its size, its further files and its options", async (format, options, expected) => {
+  const path = join(folder, "parts");
+  execFileSync("qemu-img", ["create", "-f", format, "-o", options, path, "4M"]);
+  const plain = { capacityBytes: 4 * 2 ** 20, backingChain: [], snapshots: [] };
+  expect(await files.readImage(path, format, never)).toEqual(known({ ...plain, ...expected }));
+});
+
+it("a new image gets options and room, and keeps its mode and its data", async ({ skip }) => {
+  const trial = await files.tryFolder(folder, "qcow2", never);
+  skip(trial.known && !trial.value.canPreallocate, "the temporary folder reserves no room");
+  const image = { path: join(folder, "new"), format: "qcow2", capacityBytes: 8 * 2 ** 20 };
+  writeFileSync(image.path, "", { mode: 0o640 });
+  await files.formatImage(image, "refcount_bits=8", never);
+  execFileSync("qemu-io", ["-c", "write -P 7 0 4k", image.path]);
+  expect(await files.preallocate(image.path, image.capacityBytes, never)).toEqual(known(true));
+  execFileSync("qemu-io", ["-c", "read -P 7 0 4k", image.path]);
+  expect(await files.readImage(image.path, "qcow2", never)).toMatchObject(known({ options: ["refcount_bits=8"] }));
+  const described = await files.describeFiles([image.path], never);
+  expect(described).toMatchObject(known([{ mode: 0o640, userId: process.getuid?.() }]));
+  expect(described.known && described.value[0]?.allocatedBytes).toBeGreaterThanOrEqual(image.capacityBytes);
+  expect((await files.preallocate(join(folder, "missing"), 512, never)).known).toBe(false);
+});
+
+it("an account is found by its ID or by the first name that exists", async () => {
+  const root = known({ name: "root", id: 0 });
+  expect(await files.findAccount("user", ["0"], never)).toEqual(root);
+  expect(await files.findAccount("group", ["no-such-group", "root"], never)).toEqual(root);
+  expect(await files.findAccount("user", ["no-such-user"], never)).toEqual(known(null));
+});

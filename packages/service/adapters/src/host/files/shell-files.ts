@@ -11,6 +11,7 @@ import { identifyFiles, readInodes } from "./identify-files.ts";
 import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
 import { imageCopies, readMappedData } from "./image-copies.ts";
 import { readImageLayout } from "./image-layout.ts";
+import { newImages } from "./new-images.ts";
 import { qemuUserFiles } from "./qemu-user-files.ts";
 import { shellMarkers } from "./markers.ts";
 import { storageAnswers } from "./storage-answers.ts";
@@ -40,6 +41,7 @@ export function shellFiles(shell: HostShell): HostFiles {
     ...shellMarkers(shell),
     ...cephImages(shell),
     ...imageCopies(shell),
+    ...newImages(shell),
     asQemuUser: qemuUserFiles(shell),
     identify: async (paths, signal) => await identifyFiles(forReading(shell), paths, signal),
     inodes: async (paths, signal) => await readInodes(shell, paths, signal),

@@ -38,7 +38,9 @@ const script = [
   "listening) ss -lntuH;;",
   // On hosts without ZFS the second file is missing, but the first is still printed.
   "memory) cat /proc/meminfo /proc/spl/kstat/zfs/arcstats;;",
-  'room) stat -f -c "%S %f %c %d %n" /etc/libvirt/qemu /var/lib/libvirt/qemu /var/log/libvirt/qemu;;',
+  'room) for d in /etc/libvirt/qemu /var/lib/libvirt/qemu /var/log/libvirt/qemu; do stat -f -c "%S %f %c %d %n" $d || continue;',
+  // Only root can test for writing, which also finds an immutable folder. Other users see a read-only mount.
+  'if [ "$(id -u)" = 0 ]; then ! env test -w $d; else findmnt -n -o OPTIONS -T $d | tail -n 1 | grep -q "^ro,"; fi && echo "read-only $d"; done;;',
   // Without permission to see other users' processes (proc(5), hidepid) the list would be incomplete.
   'vsock) cat /proc/1/cmdline >/dev/null && { cat /proc/[0-9]*/cmdline 2>/dev/null | tr "\\0" "\\n" | grep -o "guest-cid[^,}]*"; true; };;',
   'virtiofsd:*) "${q#*:}" --version && { "${q#*:}" --print-capabilities; true; };;',

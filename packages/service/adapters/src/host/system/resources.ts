@@ -52,7 +52,7 @@ export async function readResources(
     // The answers about memory and room are usable even if one of their files is missing.
     ...(facts.includes("availableMiB") && { availableMiB: parsed("memory", ({ text }) => availableIn(text)) }),
     ...(facts.includes("fullFolders") && {
-      fullFolders: parsed("room", ({ text }) => (/^\d+ \d+ /m.test(text) ? fullIn(text) : undefined)),
+      fullFolders: parsed("room", ({ text }) => (/^\d+ \d+ /m.test(text) ? [...new Set(fullIn(text))] : undefined)),
     }),
     ...(facts.includes("listening") && { listening: listening() }),
     ...(facts.includes("vsockIds") && { vsockIds: printed("vsock", vsockIdsIn) }),
@@ -93,6 +93,7 @@ export function availableIn(text: string): number | undefined {
  */
 export const fullIn = (text: string): readonly string[] =>
   text.split("\n").flatMap((line) => {
+    if (line.startsWith("read-only /")) return line.slice("read-only ".length);
     const [, blockBytes, blocks, inodes, freeInodes, path] = /^(\d+) (\d+) (\d+) (\d+) (.+)$/.exec(line) ?? [];
     if (path === undefined) return [];
     const hasRoom = Number(blockBytes) * Number(blocks) >= limits.hostRoomBytes;

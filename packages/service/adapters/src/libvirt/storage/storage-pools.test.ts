@@ -15,6 +15,7 @@ import type { Connection } from "@trunkline/libvirt";
 import { activeImages } from "./active-images.ts";
 import { guestSignsOf } from "../guest/guest-signs.ts";
 import { SmallLibvirt, smallVm, uuidOf } from "../small-libvirt.fixture.ts";
+import type { NewVolume } from "@trunkline/ports";
 import { createVolume } from "./storage.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 
@@ -205,22 +206,22 @@ it("reads the volumes only of the wanted pools", async () => {
 });
 
 /** @returns the XML of each request to create the volume. The first `refusals` requests fail. */
-async function created(poolType: string, ownedLike?: string, refusals = 0): Promise<readonly string[]> {
+async function created(
+  poolType: string,
+  permissions?: NewVolume["permissions"],
+  refusals = 0,
+): Promise<readonly string[]> {
   const requests: string[] = [];
-  const permissions = "<permissions><mode>0640</mode><owner>107</owner><group>36</group><label>x</label></permissions>";
   await answering({
     storagePoolLookupByTargetPath: () => encodeAnswer("storagePoolLookupByTargetPath", { pool }),
     storagePoolGetXmlDesc: () =>
       encodeAnswer("storagePoolGetXmlDesc", { xml: `<pool type='${poolType}'><name>images</name></pool>` }),
-    storageVolLookupByPath: () => encodeAnswer("storageVolLookupByPath", { volume }),
-    storageVolGetXmlDesc: () =>
-      encodeAnswer("storageVolGetXmlDesc", { xml: `<volume><target>${permissions}</target></volume>` }),
     storageVolCreateXml: ({ xml }) =>
       requests.push(xml.replaceAll(/>\s+</g, "><")) > refusals
         ? encodeAnswer("storageVolCreateXml", { volume })
         : { refuse: remoteErrorCode.operationInvalid },
   });
-  await createVolume(connection, { path: "/vms/new", format: "raw", capacityBytes: 4_096, ownedLike }, never);
+  await createVolume(connection, { path: "/vms/new", format: "raw", capacityBytes: 4_096, permissions }, never);
   return requests;
 }
 
@@ -229,7 +230,7 @@ it("a new logical volume has its full size", async () => {
 });
 
 it("a new image gets the owner and mode of the old one, unless the file system refuses them", async () => {
-  expect(await created("dir", "/vms/top.qcow2", 1)).toEqual([
+  expect(await created("dir", { mode: 0o640, userId: 107, groupId: 36 }, 1)).toEqual([
     expect.stringContaining("<permissions><mode>0640</mode><owner>107</owner><group>36</group></permissions>"),
     expect.not.stringContaining("permissions"),
   ]);

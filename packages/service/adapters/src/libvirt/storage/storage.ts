@@ -13,8 +13,10 @@ import {
   statsGroups,
   storagePoolState,
   stringParam,
+  textOf,
 } from "@trunkline/libvirt";
 import type { Connection, ProcedureResult, TypedParam, XmlElement } from "@trunkline/libvirt";
+import type { ImageFile } from "@trunkline/migration";
 import type { VmId } from "@trunkline/model";
 import type { DiskSize, NewVolume, StorageRoom } from "@trunkline/ports";
 import { remoteCodeOf } from "../errors.ts";
@@ -111,8 +113,8 @@ export async function createVolume(connection: Connection, volume: NewVolume, si
   );
   // libvirt rounds a new image up to whole KiB, but resizes in sectors. QEMU copies only between equal sizes.
   const oddBytes = type === "logical" || volume.capacityBytes < kiB ? 0 : volume.capacityBytes % kiB;
-  const create = async (permissions?: XmlElement): Promise<void> => {
-    const xml = volumeXml({ ...volume, capacityBytes: volume.capacityBytes - oddBytes }, type, permissions);
+  const create = async (permissions?: NewVolume["permissions"]): Promise<void> => {
+    const xml = volumeXml({ ...volume, capacityBytes: volume.capacityBytes - oddBytes, permissions }, type);
     const created = await connection.call("storageVolCreateXml", { pool, xml, flags: 0 }, { signal });
     if (oddBytes === 0) return;
     try {
@@ -124,8 +126,7 @@ export async function createVolume(connection: Connection, volume: NewVolume, si
       throw error;
     }
   };
-  const { ownedLike } = volume;
-  const permissions = ownedLike === undefined ? undefined : await permissionsOf(connection, ownedLike, signal);
+  const { permissions } = volume;
   try {
     await create(permissions);
   } catch (error) {
@@ -137,38 +138,26 @@ export async function createVolume(connection: Connection, volume: NewVolume, si
 
 const kiB = 1_024;
 
-/** Returns the owner, group and mode of an image. Undefined if no storage pool contains it. */
-async function permissionsOf(
+/** Refreshes the pool, because libvirt's figures are as old as the last refresh. */
+export async function describeVolume(
   connection: Connection,
   path: string,
   signal: AbortSignal,
-): Promise<XmlElement | undefined> {
-  try {
-    const listed = await volumeAt(connection, path, signal);
-    if (listed === undefined) await roomFor(connection, path, signal);
-    const volume = listed ?? (await volumeAt(connection, path, signal));
-    if (volume === undefined) return undefined;
-    const { xml } = await connection.call("storageVolGetXmlDesc", { volume, flags: 0 }, { signal });
-    const old = find(parseXml(xml), "target", "permissions");
-    return (
-      old &&
-      element(
-        "permissions",
-        {},
-        ["mode", "owner", "group"].flatMap((name) => find(old, name) ?? []),
-      )
-    );
-  } catch (error) {
-    if (remoteCodeOf(error) === undefined) throw error;
-    return undefined;
-  }
+): Promise<ImageFile | undefined> {
+  await roomFor(connection, path, signal);
+  const volume = await volumeAt(connection, path, signal);
+  if (volume === undefined) return undefined;
+  const xml = parseXml((await connection.call("storageVolGetXmlDesc", { volume, flags: 0 }, { signal })).xml);
+  const [mode, owner, group] = ["mode", "owner", "group"].map((name) =>
+    textOf(find(xml, "target", "permissions", name)),
+  );
+  if (mode === undefined || owner === undefined || group === undefined) return undefined;
+  const bytesOf = (name: string): number => Number(textOf(find(xml, name)) ?? 0);
+  const sizes = { bytes: bytesOf("physical"), allocatedBytes: bytesOf("allocation") };
+  return { mode: Number.parseInt(mode, 8), userId: Number(owner), groupId: Number(group), ...sizes };
 }
 
-export function volumeXml(
-  { path, format, capacityBytes }: NewVolume,
-  poolType: string,
-  permissions?: XmlElement,
-): string {
+export function volumeXml({ path, format, capacityBytes, permissions }: NewVolume, poolType: string): string {
   // A sparse logical volume is a snapshot of one extent that never grows (formatstorage, "allocation").
   const allocatedBytes = poolType === "logical" ? capacityBytes : 0;
   // Only version 3 of qcow2 can mark clusters as zeros (qcow2_subcluster_zeroize in QEMU's block/qcow2-cluster.c).
@@ -181,10 +170,16 @@ export function volumeXml(
       element("target", {}, [
         element("format", { type: format }),
         ...compat,
-        ...(permissions === undefined ? [] : [permissions]),
+        ...(permissions === undefined ? [] : [permissionsXml(permissions)]),
       ]),
     ]),
   );
+}
+
+function permissionsXml({ mode, userId, groupId }: NonNullable<NewVolume["permissions"]>): XmlElement {
+  const id = (name: string, value: number | undefined) => (value === undefined ? [] : element(name, {}, [`${value}`]));
+  const octal = element("mode", {}, [mode.toString(8).padStart(4, "0")]);
+  return element("permissions", {}, [octal, id("owner", userId), id("group", groupId)].flat());
 }
 
 export async function removeVolume(connection: Connection, path: string, signal: AbortSignal): Promise<void> {

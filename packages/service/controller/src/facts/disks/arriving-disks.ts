@@ -57,7 +57,7 @@ async function claimsOf(
   if (plan !== undefined)
     return (plan.disks ?? []).map((disk) => {
       const to = placeOfCopy(disk);
-      return { vmName, to, bytes: neededBytesOf({ to }, disk) };
+      return { vmName, to, bytes: neededBytesOf({ ...disk, to }, disk) };
     });
   const hypervisor = world.hypervisor(source);
   const [vm, state] = await Promise.all([hypervisor.describeVm(id, signal), hypervisor.domainState(id, signal)]);
@@ -68,8 +68,8 @@ async function claimsOf(
     signal,
   );
   const isLive = state.kind !== "present" || state.power !== "shutoff";
-  const disks = await planCopies(world, { ...places, copy: copyStorage, vm, source, isLive }, signal);
-  return disks.flatMap(({ to, size }) =>
-    size.known ? [{ vmName, to, bytes: neededBytesOf({ to }, size.value) }] : [],
+  const disks = await planCopies(world, { ...places, copy: copyStorage, vm, source, target, isLive }, signal);
+  return disks.flatMap(({ to, image, size }) =>
+    size.known ? [{ vmName, to, bytes: neededBytesOf({ to, image }, size.value) }] : [],
   );
 }

@@ -5,26 +5,27 @@ import { renameOfImage } from "@trunkline/model";
 import type { DiskCopy, DiskPlace, HostName, StorageCopy, VmDescription, VmDisk } from "@trunkline/model";
 import type { DiskImageRef, HostFiles, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
-import { measureCopy } from "./copy-size.ts";
 import { pathOf } from "./disk-identity.ts";
+import { planNewImage } from "./plan-new-image.ts";
 import { readDiskSizes } from "./stalled-storage.ts";
 
 export interface CopyQuestion extends Partial<Pick<PlannedImages, "places" | "images">> {
   readonly copy: StorageCopy;
   readonly vm: VmDescription;
   readonly source: HostName;
+  readonly target: HostName;
   /** QEMU copies the disks, because the VM runs. */
   readonly isLive: boolean;
 }
 
-export interface PlannedDisk extends Pick<LocalDisk, "to" | "slice" | "offline" | "size"> {
+export interface PlannedDisk extends Pick<LocalDisk, "to" | "slice" | "offline" | "image" | "imageChecks" | "size"> {
   readonly disk: VmDisk;
   readonly from: DiskImageRef;
 }
 
 export async function planCopies(
   world: World,
-  { copy, vm, source, isLive, places, images = [] }: CopyQuestion,
+  { copy, vm, source, target, isLive, places, images = [] }: CopyQuestion,
   signal: AbortSignal,
 ): Promise<readonly PlannedDisk[]> {
   const files = world.files(source);
@@ -40,15 +41,14 @@ export async function planCopies(
       (async () => await world.hypervisor(source).diskPlaces?.(vm.id, disk.target, signal))(),
     );
     const slice = image.known ? image.value?.slice : undefined;
-    // `backingFilesTravel` blocks a layered image of a stopped VM.
-    const offline = isLive ? undefined : offlineCopyOf(from, to, slice, false);
-    const plan = { disk, from, to, slice, offline };
+    const plan = { disk, from, to, slice, offline: offlineCopyOf({ from, to, slice, isLive }) };
     if (!sizes.known) return { ...plan, size: sizes };
     if (!image.known) return { ...plan, size: image };
-    const reported = sizes.value?.find(({ target }) => target === disk.target);
+    const reported = sizes.value?.find((size) => size.target === disk.target);
     if (reported === undefined) return { ...plan, size: unknown("the host did not report the size of the disk") };
-    const method = offline?.method ?? (copy === "full" ? "mirror" : "mirror-top");
-    return { ...plan, size: known(await measureCopy(files, { from, slice, method, reported }, signal)) };
+    const about = { vmName: vm.name, disk: disk.target, source, target, isLive, isIncremental: copy === "incremental" };
+    const { size, ...described } = await planNewImage(world, { ...about, from, to, slice, reported }, signal);
+    return { ...plan, ...described, size: known(size) };
   });
   return await Promise.all(planned);
 }

@@ -9,10 +9,10 @@
 import { whyNeeded } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import { commandLine, messageOf } from "@trunkline/model";
-import type { CheckResult, DiskCopy, HostName, MoveRequest } from "@trunkline/model";
+import type { CheckResult, DiskCopy, DomainState, HostName, MoveRequest } from "@trunkline/model";
 import type { Journal, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
-import { removeImage } from "../../disks/image-files.ts";
+import { preallocateImage, removeImage } from "../../disks/image-files.ts";
 import { filesLeftBy } from "../../disks/note-leftover.ts";
 import { isUnchangedFile } from "../../facts/disks/disk-place.ts";
 import { readFileNeeds } from "../../facts/disks/disk-users.ts";
@@ -38,9 +38,16 @@ export async function cleanUpDisks(
   const disks = request.plan?.disks ?? [];
   if (state.phase === "completed") {
     for (const file of filesLeftBy(request)) await fileLeft?.(file);
-    return await Promise.all(disks.map(async (disk) => await leftBehind(world, request, disk)));
+    const results = disks.map(async (disk) => [
+      ...(await keepPreallocation(world, request, disk)),
+      await leftBehind(world, request, disk),
+    ]);
+    return (await Promise.all(results)).flat();
   }
-  if (disks.length === 0 || (state.phase !== "cancelled" && state.phase !== "failed")) return [];
+  if (state.phase !== "cancelled" && state.phase !== "failed") return [];
+  const answers = await answersOfTarget(journal, request);
+  const remains = definitionLeft(request, answers.at(-1));
+  if (disks.length === 0) return remains;
   const copies = filesLeftBy(request).map((file) => ({
     ...file,
     ...file.replacedBy,
@@ -49,13 +56,14 @@ export async function cleanUpDisks(
   }));
   // The target's file is unused only if both hosts confirmed that the VM runs on the source alone.
   const isOnSource = state.phase === "cancelled" || state.runsOn === "source";
-  const mayHaveRun = !isOnSource || (await wasDefinedOnTarget(journal, request));
+  // While both hosts had the definition of a stopped VM, anybody could start it on the target.
+  const mayHaveRun = !isOnSource || answers.some(({ kind }) => kind === "present");
   const doubt = `${request.vmName} may have run on ${request.target}, and then only this file has its last writes`;
   if (request.copyStorage !== "full") {
     for (const file of copies) await fileLeft?.(mayHaveRun ? { ...file, doubt } : file);
-    return [];
+    return remains;
   }
-  const results: CheckResult[] = [];
+  const results = [...remains];
   // If the host refused to create the image, the path belongs to another file.
   for (const disk of disks.filter((one) => volumes.get(placeOfCopy(one).path) !== "refused")) {
     const { path, format } = placeOfCopy(disk);
@@ -71,12 +79,31 @@ export async function cleanUpDisks(
   return results;
 }
 
-/** True if the move of a stopped VM broke off while both hosts had its definition. Anybody could then start it there. */
-async function wasDefinedOnTarget(journal: Pick<Journal, "transitions">, { id, guest }: MoveRequest): Promise<boolean> {
-  if (guest !== "off") return false;
-  return (await journal.transitions(id)).some(
-    ({ event }) => event?.kind === "sighted" && event.target.kind === "present",
-  );
+/** Returns what the target has reported since the move of a stopped VM broke off. Empty for other moves. */
+async function answersOfTarget(
+  journal: Pick<Journal, "transitions">,
+  { id, guest }: MoveRequest,
+): Promise<readonly DomainState[]> {
+  if (guest !== "off") return [];
+  return (await journal.transitions(id)).flatMap(({ event }) => (event?.kind === "sighted" ? event.target : []));
+}
+
+/** libvirt keeps a definition that it could not store, and can remove it only after it has stored it. */
+function definitionLeft(
+  { vmName, source, target }: MoveRequest,
+  last: DomainState | undefined,
+): readonly CheckResult[] {
+  if (last?.kind !== "present" || last.whyNotRemoved === undefined) return [];
+  const store = `${commandLine`virsh dumpxml ${vmName}`} | virsh define /dev/stdin`;
+  return [
+    {
+      rule: "stored-definition",
+      severity: "warn",
+      subject: vmName,
+      message: `${vmName} is intact on ${source}, but a definition remains on ${target}: ${last.whyNotRemoved}. Do not start the VM there`,
+      fix: `repair ${target}; then, on ${target}: ${store} && ${commandLine`virsh undefine ${vmName} --keep-nvram`}`,
+    },
+  ];
 }
 
 async function isEqualCopy(world: World, { source, target }: MoveRequest, disk: DiskCopy): Promise<boolean> {
@@ -148,6 +175,12 @@ function resultOf({ vmName, target }: MoveRequest, disk: DiskCopy, kept: Kept | 
         ? "see whether anything needs the file: trunkline disk leftovers"
         : `find out whose file it is; on both hosts: ${commandLine`stat -Lc ${"%i %s %y"} ${disk.path}`}`,
   };
+}
+
+async function keepPreallocation(world: World, request: MoveRequest, disk: DiskCopy): Promise<readonly CheckResult[]> {
+  const signal = world.clock.deadline(limits.removalMs);
+  const thin = await preallocateImage(world, request.target, { ...disk, to: placeOfCopy(disk) }, signal);
+  return thin === undefined ? [] : [{ rule: "disk-properties", subject: `${request.vmName}/${disk.target}`, ...thin }];
 }
 
 /** Prints no command to remove the file, because other VMs or backups may need it. */

@@ -9,7 +9,7 @@ import { copyUefiVariables } from "../../definitions/vm-files.ts";
 import type { MoveObserver } from "../../state/move-observer.ts";
 import { makeVolumes } from "./make-volumes.ts";
 import { takeOffSnapshots } from "../carried-descriptions.ts";
-import { moveStoppedVm, removeDefinition } from "../stopped-vm.ts";
+import { TargetDefinition, moveStoppedVm, removeDefinition } from "../stopped-vm.ts";
 import { carryDefinition } from "../stored-definition.ts";
 import type { DefinitionBefore } from "../stored-definition.ts";
 import { awaitForwarding } from "./port-wait.ts";
@@ -49,6 +49,7 @@ export class EffectRunner {
   readonly #source: Hypervisor;
   readonly #target: Hypervisor;
   readonly #before: DefinitionBefore | undefined;
+  readonly #onTarget = new TargetDefinition();
   #transfer: Transfer | undefined;
   #hasPerformEnded = false;
   #verifying: Promise<VerificationResult | undefined> | undefined;
@@ -91,10 +92,11 @@ export class EffectRunner {
         return await this.#call("perform", { kind: "performed" }, async () => await this.#perform(signal));
       case "perform-peer-to-peer":
         return await this.#call("perform", { kind: "performed" }, async () => {
+          if (this.#isOff) this.#onTarget.noteBeginning();
           await this.#createFiles(signal);
           if (this.#isOff) {
             await takeOffSnapshots(this.#source, this.#before, signal);
-            const controls = { observer: this.#observer, cancelled: this.cancelled.signal };
+            const controls = { observer: this.#observer, cancelled: this.cancelled.signal, onTarget: this.#onTarget };
             return await moveStoppedVm(this.#world, this.#request, controls, signal);
           }
           await this.#verification;
@@ -147,7 +149,7 @@ export class EffectRunner {
         });
       case "discard-target":
         return await this.#settle(async () => {
-          if (this.#isOff) return await removeDefinition(this.#target, this.#request.vm, signal);
+          if (this.#isOff) return await this.#onTarget.remove(this.#target, this.#request.vm, signal);
           await this.#expectIdle(this.#target, signal);
           await this.#target.destroy(this.#request.vm, signal);
         });
@@ -271,7 +273,7 @@ export class EffectRunner {
       this.#source.domainState(vm, signal),
       this.#target.domainState(vm, signal),
     ]);
-    const answers = { source, target, ...(guest === undefined ? {} : { guest }) };
+    const answers = { source, target: this.#onTarget.addTo(target), ...(guest === undefined ? {} : { guest }) };
     return await withRunTraces(this.#world, this.#journal, this.#request, answers, signal);
   }
 

@@ -30,7 +30,7 @@ export async function makeVolumes(
     const place = placeOfCopy(disk);
     if (disk.replaces !== undefined) await replaceLeftover?.(disk.replaces, signal);
     try {
-      await createImage(world, target, { ...place, capacityBytes: disk.capacityBytes }, signal);
+      await createImage(world, target, { ...disk, to: place }, signal);
       outcomes.set(place.path, "made");
     } catch (error) {
       if (!(error instanceof TrunklineError) || error.code !== "host.failed") outcomes.delete(place.path);

@@ -10,7 +10,7 @@ import type { DiskCopy, HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell, sharedLimits } from "@trunkline/ports";
 import type { CopiedImage, ImageCopyOrder, ImageCopySource, ImageCopyState, World } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
-import { isZeroed } from "../../disks/image-files.ts";
+import { isZeroed, requireWholeCopy } from "../../disks/image-files.ts";
 import { placeOfCopy } from "../../facts/disks/planned-copies.ts";
 
 const limits = {
@@ -64,7 +64,7 @@ export class StoppedDisks {
 
   /** @param onProgress gets the bytes that have arrived. @throws host.failed, host.unreachable. */
   async copy(onProgress: (bytes: number) => void, signal: AbortSignal): Promise<void> {
-    const { plan } = this.#request;
+    const { source, target, plan } = this.#request;
     const failed = new AbortController();
     const bounded = AbortSignal.any([signal, failed.signal]);
     const renewing = this.#renew(bounded).catch((error: unknown) => failed.abort(error));
@@ -75,6 +75,8 @@ export class StoppedDisks {
         const report = (ratio: number): void => onProgress(before + Math.floor(ratio * disk.allocatedBytes));
         const isSent = plan?.diskRoute === "direct" && (await this.#trySend(disk, report, bounded));
         if (!isSent) await this.#relay(disk, report, bounded);
+        const copy = { ...disk, from: sourceOfCopy(disk).from, to: placeOfCopy(disk) };
+        await requireWholeCopy(this.#world, [source, target], copy, bounded);
         doneBytes += disk.allocatedBytes;
       }
     } catch (error) {
