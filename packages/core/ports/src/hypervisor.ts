@@ -336,7 +336,10 @@ export interface TransferBounds {
 export interface TransferOptions
   extends
     Pick<TransferBounds, "maxRateBps">,
-    Pick<TransferPlan, "autoConverge" | "compress" | "connections" | "transport" | "targetAddress" | "linkBps"> {
+    Pick<
+      TransferPlan,
+      "autoConverge" | "compress" | "connections" | "transport" | "targetAddress" | "isBehindNat" | "linkBps"
+    > {
   readonly vm: VmId;
   readonly vmName: string;
   /** True if the VM has a stored definition, which then moves from the source to the target. */

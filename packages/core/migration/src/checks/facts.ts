@@ -193,6 +193,8 @@ export interface MigrationNetworkFacts {
   readonly arePortsAssumed?: boolean;
   /** The only address at which the target accepts migrations (`migration_address` in qemu.conf). */
   readonly listenAddress?: string | undefined;
+  /** True if the target does not have `targetAddress` itself, and so cannot listen there. */
+  readonly isBehindNat?: boolean;
   /** True if `targetAddress` is from the target's qemu.conf. */
   readonly isConfigured?: boolean;
   readonly roundTripMs?: number;

@@ -163,6 +163,10 @@ const transferPlan = z.object({
     .string()
     .optional()
     .describe("Address of the target for the copy, if the target has several migration interfaces."),
+  isBehindNat: z
+    .boolean()
+    .optional()
+    .describe("The target does not have its migration address itself, so qemu.conf decides where it listens."),
   tls: streamSecurity.optional().describe("Default: `off`."),
   disks: z.array(diskCopy).optional(),
   diskRoute: z

@@ -50,8 +50,8 @@ interface LocalCopy extends Writing {
 interface BetweenHosts {
   /** Address of the receiving host. */
   readonly address: string;
-  /** Hexadecimal key that encrypts the data and proves both ends. Absent: unencrypted. */
-  readonly key?: string | undefined;
+  /** Hexadecimal key that encrypts the data and proves both ends. */
+  readonly key: string;
   /** Only for the method `file`: the length of the file. */
   readonly fileBytes?: number | undefined;
 }

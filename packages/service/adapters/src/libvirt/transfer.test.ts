@@ -268,9 +268,25 @@ describe("the transfer of a VM", () => {
     );
     expect(requests).toEqual([
       ["tcp://127.0.0.1", "127.0.0.1", false],
-      ["tcp://127.0.0.2", undefined, true],
+      ["tcp://127.0.0.2", "127.0.0.2", true],
     ]);
     expect(transfer.transportProblem?.()).toContain("the relay on source ended");
+  });
+
+  it.each([
+    [{ targetAddress: "10.0.20.2" }, "10.0.20.2"],
+    [{ targetAddress: "fd00::2" }, "fd00::2"],
+    [{ targetAddress: "10.0.20.2", isBehindNat: true }, undefined],
+    [{ targetAddress: "kvm2.example.org" }, undefined],
+  ])("with %j, the target listens only at %s", async (options, address) => {
+    const requests: unknown[] = [];
+    await hosts.prepare(options, {
+      domainMigratePrepare3Params: ({ params }) => {
+        requests.push(stringParam(params, "listen_address"));
+        return prepared();
+      },
+    });
+    expect(requests).toEqual([address]);
   });
 
   it("sends the memory unencrypted if encryption is opportunistic and the target has no certificates", async () => {

@@ -10,7 +10,7 @@
  *
  * Perform and Confirm use a third connection, which leads through the guard. libvirt gives the job to the connection of Perform.
  */
-import { isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import {
   domByUuid,
   migrateFlags,
@@ -579,7 +579,11 @@ class LibvirtTransfer implements Transfer {
     const { vmName, autoConverge, tls, mayPostCopy, recoversPostCopy } = this.#options;
     const { targetAddress, maxRateBps } = this.#relay === undefined ? this.#options : behindRelay(this.#options);
     const params = [typedParam.string("destination_name", vmName)];
-    if (this.#relay !== undefined) params.push(typedParam.string(migrateParam.listenAddress, loopback));
+    // By default, QEMU and its NBD server accept memory and disks at all addresses, also at those that guests reach.
+    // A name is left out, because the target may resolve it to its loopback address.
+    const isOwnAddress = this.#relay !== undefined || this.#options.isBehindNat !== true;
+    if (targetAddress !== undefined && isIP(targetAddress) !== 0 && isOwnAddress)
+      params.push(typedParam.string(migrateParam.listenAddress, targetAddress));
     if (this.#disksUri !== undefined) params.push(typedParam.string(migrateParam.disksUri, this.#disksUri));
     if (this.#uri !== null) params.push(typedParam.string("migrate_uri", this.#uri));
     else if (targetAddress !== undefined) params.push(typedParam.string("migrate_uri", migrationUriOf(targetAddress)));

@@ -9,6 +9,7 @@ import type {
   LinkTraffic,
   MoveRequest,
   StreamSecurity,
+  TransferPlan,
   VmId,
   VmObservation,
 } from "@trunkline/model";
@@ -175,11 +176,15 @@ const grantedBps = ({ rates, shareBps }: MoveContext, user: LinkUser, { fabric }
 const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
 
 /** Saves the chosen migration address. If the inventory defines exactly one, it is read when the move starts. */
-function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { readonly targetAddress?: string } {
-  const { targetAddress } = facts.migrationNetwork;
+function networkOf(
+  { hosts }: Inventory,
+  target: HostName,
+  facts: MoveFacts,
+): Pick<TransferPlan, "targetAddress" | "isBehindNat"> {
+  const { targetAddress, isBehindNat } = facts.migrationNetwork;
   const declared = hosts.find(({ name }) => name === target)?.migration;
   const hasChoice = declared?.address === undefined || declared.also !== undefined;
-  return hasChoice && targetAddress !== undefined ? { targetAddress } : {};
+  return { ...(hasChoice && targetAddress !== undefined && { targetAddress }), ...(isBehindNat && { isBehindNat }) };
 }
 
 /** Fills in the options that the request leaves open. Some modes work only with one connection. */

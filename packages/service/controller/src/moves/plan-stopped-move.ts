@@ -27,7 +27,7 @@ export async function planStoppedMove(
   const request: MoveRequest = { ...asked, driver: "peer-to-peer", guest: "off", isPersistent: true, renames };
   const route = { rateBps: lowerOf(rateBps, declaredBps(world.inventory, facts)) };
   if (disks.length === 0) return { request, predicted: predictStoppedMove([], route), checks: [] };
-  const { why, canLock } = await readRoute(world, request, facts, disks, tls !== "off", signal);
+  const { why, canLock } = await readRoute(world, request, facts, disks, signal);
   const diskRoute = why === undefined ? "direct" : canLock ? "controller" : "controller-unlocked";
   const targetAddress = why === undefined ? facts.migrationNetwork.targetAddress : undefined;
   const copy = { disks, diskRoute, tls, ...defined({ rateBps, targetAddress }) } as const;
@@ -59,14 +59,13 @@ async function readRoute(
   { source, target }: MoveRequest,
   { migrationNetwork }: MoveFacts,
   disks: readonly DiskCopy[],
-  isEncrypted: boolean,
   signal: AbortSignal,
 ): Promise<{ readonly why: string | undefined; readonly canLock: boolean }> {
   const [receives = unknown(noShell), ...sends] = await Promise.all([
-    world.files(target)?.canCopyImage({ isEncrypted }, signal),
+    world.files(target)?.canCopyImage({ isEncrypted: true }, signal),
     ...disks.map(
       async (disk) =>
-        (await world.files(source)?.canCopyImage({ source: sourceOfCopy(disk), isEncrypted }, signal)) ??
+        (await world.files(source)?.canCopyImage({ source: sourceOfCopy(disk), isEncrypted: true }, signal)) ??
         unknown(noShell),
     ),
   ]);

@@ -124,7 +124,8 @@ function reachOf(
 function encryptionEvidence({ encryption, state }: MoveRun, request: MoveRequest): readonly CheckResult[] {
   if (encryption === undefined || state.phase !== "completed") return [];
   const known = { rule: "stream-encrypted", subject: `${request.source} to ${request.target}` } as const;
-  if (encryption.isEncrypted) return [{ ...known, severity: "pass", message: "the memory was encrypted with TLS" }];
+  const sent = request.guest === "off" ? "the disks were" : "the memory was";
+  if (encryption.isEncrypted) return [{ ...known, severity: "pass", message: `${sent} encrypted with TLS` }];
   const message = `the memory was not encrypted: ${encryption.why ?? "reason unknown"}`;
   const fix = `install certificates for memory streams on ${request.target} (trunkline help security, Encrypt migrations)`;
   return [{ ...known, severity: "warn", message, fix }];

@@ -47,7 +47,7 @@ export function imageCopies(shell: HostShell): ImageCopies {
         return knownOr(answer.status === 0 || undefined, answer);
       }),
     startImageCopy: async (order, signal) => {
-      const input = `${"key" in order ? (order.key ?? "") : ""}\n${imageJobScript}`;
+      const input = `${"key" in order ? order.key : ""}\n${imageJobScript}`;
       const { path } = order.role === "receive" ? order.to : order.from;
       await requireSuccess(`copy ${path}`, run(startScript, [order.id, ...jobWords(order)], signal, input), hint);
     },
@@ -94,13 +94,15 @@ function jobWords(order: ImageCopyOrder): readonly string[] {
     const convert = [...rateWords(order), ...target, ...sourceWords(order), to.path];
     return [...job, from.path, to.path, method === "file" ? "same" : "", ...convert];
   }
-  const { id, address, key, fileBytes } = order;
+  const { id, address, fileBytes } = order;
   const bytes = fileBytes === undefined ? "" : String(fileBytes);
-  const keys = (end: string): readonly string[] =>
-    key === undefined ? [] : ["--object", `tls-creds-psk,id=tls,endpoint=${end},dir=${jobsFolder}/${id}`];
+  const keys = (end: string): readonly string[] => [
+    "--object",
+    `tls-creds-psk,id=tls,endpoint=${end},dir=${jobsFolder}/${id}`,
+  ];
   if (order.role === "receive") {
     const { to, ports } = order;
-    const tls = key === undefined ? [] : [...keys("server"), "--tls-creds", "tls"];
+    const tls = [...keys("server"), "--tls-creds", "tls"];
     // qemu-nbd ignores a failed flush, and Linux reports it only once. So only the job flushes.
     const format = ["--cache=unsafe", "--format", fileBytes === undefined ? to.format : "raw"];
     return [...job, "", to.path, bytes, address, String(ports.from), String(ports.to), ...tls, ...format];
@@ -109,7 +111,7 @@ function jobWords(order: ImageCopyOrder): readonly string[] {
   // -W keeps several writes on their way, so that the round trip does not limit the rate.
   const target = ["-W", ...existingWords(order), "--target-image-opts"];
   const convert = [...keys("client"), ...rateWords(order), ...target, ...sourceWords(order)];
-  return [...job, order.from.path, "", bytes, ...convert, key === undefined ? server : `${server},tls-creds=tls`];
+  return [...job, order.from.path, "", bytes, ...convert, `${server},tls-creds=tls`];
 }
 
 /** qemu-img writes the empty parts too, unless it knows that the new image has no former content. */

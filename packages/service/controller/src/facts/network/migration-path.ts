@@ -22,8 +22,13 @@ export async function testMigrationPath(
     chooseMigrationPath(world, from, to, alongside, signal),
     migrationPortTest(world, [from, to], alongside, signal),
   ]);
-  if (path.targetAddress === undefined || !isReached(path) || path.isPortOpen !== undefined) return path;
-  return { ...path, ...(await testPort(path.targetAddress, "long")) };
+  const { targetAddress } = path;
+  if (targetAddress === undefined) return path;
+  const [port, isOwn] = await Promise.all([
+    isReached(path) && path.isPortOpen === undefined ? testPort(targetAddress, "long") : undefined,
+    path.isFound === true ? undefined : world.diagnostics(to)?.hasAddress(targetAddress, signal),
+  ]);
+  return { ...path, ...port, ...(isOwn?.known === true && !isOwn.value && { isBehindNat: true }) };
 }
 
 /**

@@ -164,8 +164,8 @@ export class EffectRunner {
 
   get encryption(): ReturnType<Transfer["encryption"]> | undefined {
     const { plan } = this.#request;
-    if (plan?.tls === undefined || plan.tls === "off") return undefined;
-    return plan.diskRoute === "direct" ? { isEncrypted: true } : this.#transfer?.encryption();
+    if (plan?.diskRoute === "direct") return { isEncrypted: true };
+    return plan?.tls === undefined || plan.tls === "off" ? undefined : this.#transfer?.encryption();
   }
 
   get transportProblem(): string | undefined {
@@ -257,6 +257,7 @@ export class EffectRunner {
       transport: plan?.transport,
       linkBps: plan?.linkBps,
       targetAddress: plan?.targetAddress ?? target?.migration?.address,
+      isBehindNat: plan?.isBehindNat,
       targetPeerUri: target?.peerUri,
       ...rateBoundOf(request),
       ...tlsOf(request, target?.migration),

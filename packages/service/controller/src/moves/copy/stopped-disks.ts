@@ -121,8 +121,7 @@ export class StoppedDisks {
     const [sender, receiver] = jobsOf(this.#request, disk);
     const [source, to] = [sourceOfCopy(disk), placeOfCopy(disk)];
     // Two random UUIDs have 244 random bits.
-    const key =
-      plan?.tls === "off" ? undefined : [0, 1].map(() => this.#world.random.uuid().replaceAll("-", "")).join("");
+    const key = [0, 1].map(() => this.#world.random.uuid().replaceAll("-", "")).join("");
     const between = { address, key, fileBytes: source.method === "file" ? disk.sourceFile?.bytes : undefined };
     const [ports, isEmpty] = await Promise.all([
       this.#ports(address, signal),
