@@ -52,7 +52,7 @@ test("a missing VLAN blocks a migration, and the same migration by another user 
   const unconfirmed = await add(pve.tokens.read);
   expect([unconfirmed.exitCode, unconfirmed.stderr]).toEqual([1, expect.stringContaining(pinned.join(" "))]);
   expect((await add(pve.tokens.read, ...pinned)).stdout).toContain("3 hosts with 2 VMs: pve1, pve2, pve3");
-  expect(readFileSync(join(state, "managers.json"), "utf8")).not.toContain(pve.tokens.read.split("=")[1]);
+  expect(readFileSync(join(state, "managers.logins.json"), "utf8")).not.toContain(pve.tokens.read.split("=")[1]);
   expect((await run("doctor", "--json")).json).toMatchObject({
     findings: expect.arrayContaining([expect.objectContaining({ name: "manager lab", state: "ok" })]),
   });

@@ -11,6 +11,7 @@ export type * from "./host/ceph-images.ts";
 export * from "./host/host-files.ts";
 export type * from "./host/image-copies.ts";
 export type * from "./host/new-images.ts";
+export type * from "./shared-logins.ts";
 export type { QemuUserFiles } from "./host/qemu-user-files.ts";
 export * from "./host/host-link.ts";
 export * from "./host/host-packets.ts";

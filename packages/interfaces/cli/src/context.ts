@@ -1,5 +1,5 @@
 /** Resolves the inventory, lab and state folder of a command from options and environment variables. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { listLabs } from "@trunkline/lab";
@@ -75,7 +75,11 @@ export function stateFolder(options: GlobalOptions): string {
 export const defaultFolder = (): string =>
   join(process.env["XDG_STATE_HOME"] ?? join(homedir(), ".local", "state"), "trunkline");
 
-export const hasManagerFile = (folder: string): boolean => existsSync(join(folder, "managers.json"));
+export function hasManagerFile(folder: string): boolean {
+  const file = join(folder, "managers.logins.json");
+  // The record of a removed manager has no entry. Versions before 0.5.0 removed their file with the last manager.
+  return existsSync(file) ? readFileSync(file, "utf8").includes('"entry"') : existsSync(join(folder, "managers.json"));
+}
 
 export const journalPath = (options: GlobalOptions): string => join(stateFolder(options), "journal.db");
 

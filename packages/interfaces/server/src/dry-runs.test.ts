@@ -4,7 +4,7 @@
  */
 import { operationIds, operations, requestOf } from "@trunkline/api";
 import type { InputOf, Operation, OperationId, Operations } from "@trunkline/api";
-import { LiveConfig, readConfig } from "@trunkline/config";
+import { LiveConfig, Seals, readConfig } from "@trunkline/config";
 import { hostName } from "@trunkline/model";
 import type { ErrorCode } from "@trunkline/model";
 import { tablesOf } from "@trunkline/store/testing";
@@ -24,10 +24,15 @@ interface Case<Id extends ActionId> {
 let service: ServiceFixture;
 beforeAll(async () => {
   let stored = {};
-  const settings = await LiveConfig.open(readConfig(), new Set(), {
-    settings: async () => stored,
-    putSettings: async (changed) => await service.store.intents.putSettings((stored = changed)),
-  });
+  const settings = await LiveConfig.open(
+    readConfig(),
+    new Set(),
+    {
+      settings: async () => stored,
+      putSettings: async (changed) => await service.store.intents.putSettings((stored = changed)),
+    },
+    new Seals(),
+  );
   service = await startService({
     settings,
     host: {

@@ -17,3 +17,5 @@ export { systemClock } from "./system/system-clock.ts";
 export { systemRandom } from "./system/system-random.ts";
 export { realWorld } from "./world.ts";
 export { adapterLimits } from "./limits.ts";
+export { AllLogins } from "./logins/all-logins.ts";
+export type { UnreadableSecret } from "./logins/all-logins.ts";

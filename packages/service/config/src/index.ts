@@ -18,3 +18,5 @@ export { readConfig, writtenFields } from "./read-config.ts";
 export { readTextFile, refuseLarge, unreadable } from "./read-text-file.ts";
 export { readPair, renewed } from "./renewed.ts";
 export type { CertificatePair, PairFiles } from "./renewed.ts";
+export { Seals, keyFileIn } from "./sealed-secrets.ts";
+export { secretPaths, unreadableSettings, withSealedSecrets } from "./sealed-settings.ts";

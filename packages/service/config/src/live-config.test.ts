@@ -2,8 +2,11 @@ import { expect, it } from "vitest";
 import { LiveConfig } from "./live-config.ts";
 import type { Settings } from "./live-config.ts";
 import { parseConfig } from "./read-config.ts";
+import { Seals } from "./sealed-secrets.ts";
 
-async function openConfig(file = "", keysInFile: readonly string[] = [], stored: Settings = {}) {
+const ownSeals = new Seals();
+
+async function openConfig(file = "", keysInFile: readonly string[] = [], stored: Settings = {}, seals = ownSeals) {
   let storedSettings = stored;
   const store = {
     settings: async () => storedSettings,
@@ -11,7 +14,7 @@ async function openConfig(file = "", keysInFile: readonly string[] = [], stored:
       storedSettings = settings;
     },
   };
-  const config = await LiveConfig.open(parseConfig(file, "trunkline.yaml"), new Set(keysInFile), store);
+  const config = await LiveConfig.open(parseConfig(file, "trunkline.yaml"), new Set(keysInFile), store, seals);
   return { config, storedSettings: () => storedSettings };
 }
 
@@ -113,6 +116,21 @@ it("a stored webhook survives a restart, gives its token to no other address, an
   const fixed = await openConfig("alarms: { webhook: { url: 'https://c.example.org' } }", [], stored);
   expect(fixed.config.storedWebhook).toBeUndefined();
   await expect(fixed.config.changeWebhook(null)).rejects.toMatchObject({ code: "setting.fixed" });
+});
+
+it("stores secrets only sealed, and keeps those that it cannot decrypt", async () => {
+  const { config, storedSettings } = await openConfig();
+  const webhook = { url: "https://a.example.org/hush-path", token: "hush-token" };
+  await config.changeMail({ ...mail, password: "hush-4711" });
+  await config.changeWebhook(webhook);
+  expect(JSON.stringify(storedSettings())).not.toContain("hush-");
+  const keyless = await openConfig("", [], storedSettings(), new Seals());
+  expect([keyless.config.storedMail, keyless.config.storedWebhook]).toEqual([mail, undefined]);
+  await keyless.config.change("balance.maxMoves", 7);
+  const { config: again } = await openConfig("", [], keyless.storedSettings());
+  expect([again.storedMail?.password, again.storedWebhook]).toEqual(["hush-4711", webhook]);
+  const redirected = await openConfig("", [], { ...storedSettings(), "alarms.mail.server": "smtps://ops@other.test" });
+  expect(redirected.config.storedMail?.password).toBeUndefined();
 });
 
 it("takes one entry of a list without brackets", async () => {

@@ -12,6 +12,8 @@ import { explainIssue } from "./explain-issue.ts";
 import { configInForce } from "./in-force.ts";
 import type { ConfigValue } from "./in-force.ts";
 import { plainValue } from "./plain-value.ts";
+import type { Seals } from "./sealed-secrets.ts";
+import { secretIn, secretPaths, withSealedSecrets, withoutSecretsAt } from "./sealed-settings.ts";
 
 export type SettingValue = string | number | boolean | readonly string[];
 export type Settings = Readonly<Record<string, SettingValue>>;
@@ -97,7 +99,7 @@ export interface AlarmWebhook {
   readonly token?: string;
 }
 
-const webhookPaths = { url: "alarms.webhook.url", token: "alarms.webhook.token" } as const;
+const { mailPassword, webhookUrl, webhookToken } = secretPaths;
 const mailPrefix = "alarms.mail.";
 const isOfMail = ([path]: readonly [string, unknown]): boolean => path.startsWith(mailPrefix);
 
@@ -105,6 +107,7 @@ export class LiveConfig {
   readonly #file: ServiceConfig;
   readonly #written: ReadonlySet<string>;
   readonly #store: Pick<Intents, "settings" | "putSettings">;
+  readonly #seals: Seals;
   #stored: Settings;
   #now: ServiceConfig;
 
@@ -112,16 +115,19 @@ export class LiveConfig {
     file: ServiceConfig,
     written: ReadonlySet<string>,
     store: Pick<Intents, "settings" | "putSettings">,
+    seals: Seals,
   ): Promise<LiveConfig> {
-    return new LiveConfig(file, written, store, await store.settings());
+    return new LiveConfig(file, written, store, seals, await store.settings());
   }
 
   private constructor(
     file: ServiceConfig,
     written: ReadonlySet<string>,
     store: Pick<Intents, "settings" | "putSettings">,
+    seals: Seals,
     stored: Settings,
   ) {
+    this.#seals = seals;
     this.#file = file;
     this.#written = written;
     this.#store = store;
@@ -188,8 +194,8 @@ export class LiveConfig {
     const { mail } = this.#now.alarms;
     if (mail === undefined || this.isMailFixed) return undefined;
     const { server, from, to } = mail;
-    const password = this.#stored[`${mailPrefix}password`];
-    return { server, from, to, ...(typeof password === "string" ? { password } : {}) };
+    const password = secretIn(this.#stored, mailPassword, this.#seals);
+    return { server, from, to, ...(password === undefined ? {} : { password }) };
   }
 
   /**
@@ -203,9 +209,10 @@ export class LiveConfig {
       });
     if (mail !== null && URL.canParse(mail.server) && new URL(mail.server).password !== "")
       throw new TrunklineError("setting.invalid", "the address of the mail server must not contain a password");
-    const known = this.storedMail;
-    const others = Object.fromEntries(Object.entries(this.#stored).filter((entry) => !isOfMail(entry)));
-    const password = mail?.password ?? (mail?.server === known?.server ? known?.password : undefined);
+    const isSameServer = mail !== null && mail.server === this.storedMail?.server;
+    const kept = isSameServer ? this.#stored : withoutSecretsAt(this.#stored, mailPassword);
+    const others = Object.fromEntries(Object.entries(kept).filter((entry) => !isOfMail(entry)));
+    const password = mail?.password;
     const fields: Settings =
       mail === null
         ? {}
@@ -213,9 +220,9 @@ export class LiveConfig {
             [`${mailPrefix}server`]: mail.server,
             [`${mailPrefix}from`]: mail.from,
             [`${mailPrefix}to`]: mail.to,
-            ...(password === undefined ? {} : { [`${mailPrefix}password`]: password }),
+            ...(password === undefined ? {} : { [mailPassword]: password }),
           };
-    const stored = { ...others, ...fields };
+    const stored = withSealedSecrets({ ...others, ...fields }, this.#seals);
     const now = this.#with(stored);
     if (now === undefined)
       throw new TrunklineError("setting.invalid", this.#problemWith(stored, "alarms.mail") ?? "invalid mail settings", {
@@ -229,11 +236,11 @@ export class LiveConfig {
     return this.#file.alarms.webhook !== undefined;
   }
 
-  /** undefined: there is none, or the configuration file overrides it. */
+  /** undefined: there is none, it cannot be decrypted, or the configuration file overrides it. */
   get storedWebhook(): AlarmWebhook | undefined {
-    const { [webhookPaths.url]: url, [webhookPaths.token]: token } = this.#stored;
-    if (typeof url !== "string" || this.isWebhookFixed) return undefined;
-    return typeof token === "string" ? { url, token } : { url };
+    const [url, token] = [webhookUrl, webhookToken].map((path) => secretIn(this.#stored, path, this.#seals));
+    if (url === undefined || this.isWebhookFixed) return undefined;
+    return token === undefined ? { url } : { url, token };
   }
 
   /** @param webhook null removes the webhook. @throws setting.fixed */
@@ -242,12 +249,12 @@ export class LiveConfig {
       throw new TrunklineError("setting.fixed", "the configuration file sets the webhook for alarms", {
         hint: "Change `alarms.webhook` in the file and restart the controller.",
       });
-    const { [webhookPaths.url]: _url, [webhookPaths.token]: _token, ...others } = this.#stored;
-    const stored = {
-      ...others,
-      ...(webhook !== null && { [webhookPaths.url]: webhook.url }),
-      ...(webhook?.token !== undefined && { [webhookPaths.token]: webhook.token }),
+    const changed = {
+      ...withoutSecretsAt(this.#stored, webhookUrl, webhookToken),
+      ...(webhook !== null && { [webhookUrl]: webhook.url }),
+      ...(webhook?.token !== undefined && { [webhookToken]: webhook.token }),
     };
+    const stored = withSealedSecrets(changed, this.#seals);
     await this.#store.putSettings(stored);
     this.#stored = stored;
   }

@@ -3,8 +3,10 @@
  * The old store is kept; a file is renamed.
  */
 import { existsSync, renameSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
 import { sql } from "kysely";
 import type { ClientConfig } from "pg";
+import { Seals, keyFileIn } from "@trunkline/config";
 import { TrunklineError } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { openPostgres } from "./postgres/open-postgres.ts";
@@ -40,7 +42,7 @@ async function intoDatabase({ path, address, clock }: MoveStoreOptions): Promise
   const from = await openStore({ path, clock });
   let rows: number;
   try {
-    const to = await openPostgres({ address, clock });
+    const to = await openPostgres({ address, clock, seals: from.seals });
     try {
       rows = await copyTables(from.access, to.access);
       await countOn(to.access);
@@ -63,7 +65,7 @@ async function intoFile({ path, address, clock }: MoveStoreOptions): Promise<Mov
   };
   remove();
   try {
-    const from = await openPostgres({ address, clock });
+    const from = await openPostgres({ address, clock, seals: new Seals(keyFileIn(dirname(path))) });
     try {
       const to = await openStore({ path: staged, clock });
       let rows: number;

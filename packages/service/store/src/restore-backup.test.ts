@@ -8,7 +8,9 @@ it("a restored store trusts no old state of a VM or host, and keeps the alarms t
   const folder = storeFolder();
   try {
     const before = await openStore({ path: folder.path, clock });
-    await before.definitions.put([{ vm: "a", name: "web", host: "kvm1", readAt: clock.timestamp() } as BackedUpVm]);
+    await before.definitions.put([
+      { vm: "a", name: "web", host: "kvm1", readAt: clock.timestamp(), xml: "", lacks: [] } as unknown as BackedUpVm,
+    ]);
     await before.definitions.putLastSeen([{ id: "a" } as LastSeenVm]);
     await before.intents.putHostRecord({ host: "kvm1", failure: { proof: { by: "person" } } } as HostRecord);
     await before.backup(folder.file("copy"));

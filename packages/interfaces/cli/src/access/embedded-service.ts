@@ -21,6 +21,7 @@ import { reportText } from "../output/text.ts";
 import { version } from "../version.ts";
 import { dispatcherOptionsOf, serviceOptionsOf } from "./assemble-service.ts";
 import { openStateStore, withoutWrites } from "./state-store.ts";
+import type { StateStore } from "./state-store.ts";
 import { userName } from "./user-name.ts";
 
 export interface AccessOptions {
@@ -92,12 +93,13 @@ export async function embedService(
 }
 
 /** Applies the stored settings, except those that turn automation on: no command may claim that something acts for it. */
-async function commandConfig({ intents }: Store): Promise<ServiceConfig> {
+async function commandConfig({ intents, seals }: StateStore): Promise<ServiceConfig> {
   const defaults = readConfig(undefined);
   const { balance, power, failover, storage, updates, network, pools, migration } = await LiveConfig.open(
     defaults,
     new Set(),
     intents,
+    seals,
   );
   return {
     ...defaults,

@@ -5,7 +5,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "@trunkline/adapters";
-import { databaseClient, writeOwn } from "@trunkline/config";
+import { Seals, databaseClient, keyFileIn, writeOwn } from "@trunkline/config";
 import { openPostgres, openStore } from "@trunkline/store";
 import type { ServiceConfig } from "@trunkline/config";
 import type { OpenStore, PostgresStore } from "@trunkline/store";
@@ -18,8 +18,8 @@ import { refuseLostStore } from "./lost-store.ts";
 export type Database = NonNullable<ServiceConfig["store"]>;
 
 export type StateStore = Store &
-  Pick<PostgresStore, "lastHolder" | "announce"> &
-  Partial<Pick<PostgresStore, "lost" | "keyOf" | "reachOfOthers"> & Pick<OpenStore, "reserveSpace">>;
+  Pick<PostgresStore, "lastHolder" | "announce" | "seals" | "logins"> &
+  Partial<Pick<PostgresStore, "lost" | "keyOf" | "reachOfOthers" | "shareLogin"> & Pick<OpenStore, "reserveSpace">>;
 
 const databaseFile = (folder: string): string => join(folder, "database.json");
 
@@ -40,8 +40,10 @@ export function databaseOf(folder: string): Database | undefined {
 
 export async function openStateStore(options: GlobalOptions, readOnly: boolean): Promise<StateStore> {
   const database = databaseOf(stateFolder(options));
-  if (database !== undefined)
-    return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly });
+  if (database !== undefined) {
+    const seals = new Seals(keyFileIn(stateFolder(options)));
+    return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly, seals });
+  }
   refuseLostStore(journalPath(options));
   return await openStore({ path: journalPath(options), clock: systemClock, readOnly });
 }

@@ -1,14 +1,18 @@
+import { existsSync } from "node:fs";
 import { Argument } from "commander";
 import type { Command } from "commander";
-import { systemClock } from "@trunkline/adapters";
-import { databaseClient, readConfig } from "@trunkline/config";
+import { AllLogins, systemClock } from "@trunkline/adapters";
+import type { UnreadableSecret } from "@trunkline/adapters";
+import { databaseClient, keyFileIn, readConfig } from "@trunkline/config";
 import { backUpStore, markRestored, moveStore, restoreBackup } from "@trunkline/store";
 import { TrunklineError, countText } from "@trunkline/model";
 import { actAsOwnerOf } from "../access/act-as-owner.ts";
 import { databaseOf, openStateStore, rememberDatabase } from "../access/state-store.ts";
+import type { StateStore } from "../access/state-store.ts";
+import { restoreKeyFix, unreadableSecrets, wrongKeyText } from "../access/unreadable-secrets.ts";
 import { journalPath, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
-import { printJson, printText } from "../output/print.ts";
+import { note, printJson, printText } from "../output/print.ts";
 
 export function addStoreCommands(program: Command): void {
   const store = program.command("store").description("back up and restore the controller's data");
@@ -74,20 +78,39 @@ async function move(to: "database" | "file", given: MoveOptions): Promise<void> 
 async function backup(file: string, options: GlobalOptions): Promise<void> {
   const path = journalPath(options);
   refuseDatabase(options, "pg_dump");
-  await backUpStore({ from: path, to: file, clock: systemClock });
-  if (options.json === true) printJson({ store: path, file });
-  else printText(`${path} was copied to ${file}`);
+  const folder = stateFolder(options);
+  await backUpStore({ from: path, to: file, clock: systemClock, logins: new AllLogins(folder).list() });
+  if (options.json === true) return printJson({ store: path, file });
+  printText(`${path} was copied to ${file}`);
+  const key = keyFileIn(folder);
+  if (existsSync(key)) note(`The passwords in the backup need the key ${key}. Keep a copy of it in another place.`);
 }
 
 async function restore(file: string, options: GlobalOptions): Promise<void> {
   const path = journalPath(options);
   refuseDatabase(options, "pg_restore. Afterwards, run: trunkline store mark-restored");
   const { replaced } = await restoreBackup({ from: file, to: path, clock: systemClock });
-  if (options.json === true) printJson({ store: path, file, replaced });
-  else
-    printText(
-      `${path} was restored from ${file}` + (replaced === null ? "" : `; the previous store was kept in ${replaced}`),
-    );
+  const store = await openStateStore(options, true);
+  const unreadable = await restoreLogins(stateFolder(options), store).finally(async () => await store.close());
+  if (options.json === true) return printJson({ store: path, file, replaced, unreadable });
+  printText(
+    `${path} was restored from ${file}` + (replaced === null ? "" : `; the previous store was kept in ${replaced}`),
+  );
+  printUnreadable(stateFolder(options), unreadable);
+}
+
+async function restoreLogins(folder: string, store: StateStore): Promise<readonly UnreadableSecret[]> {
+  new AllLogins(folder).restore(await store.logins());
+  return await unreadableSecrets(folder, store);
+}
+
+function printUnreadable(folder: string, secrets: readonly UnreadableSecret[]): void {
+  if (secrets.length === 0) return;
+  printText([
+    `${wrongKeyText(folder)}:`,
+    secrets.map(({ what, fix }) => `  ${what}: ${fix}`),
+    `Fix: ${restoreKeyFix}.`,
+  ]);
 }
 
 async function mark(options: GlobalOptions): Promise<void> {
@@ -96,8 +119,10 @@ async function mark(options: GlobalOptions): Promise<void> {
   try {
     await markRestored(store, systemClock.timestamp());
     const vms = (await store.definitions.list()).length;
-    if (options.json === true) printJson({ vms });
-    else printText(`the controller will read ${countText(vms, "VM")} again before a failover`);
+    const unreadable = await restoreLogins(stateFolder(options), store);
+    if (options.json === true) return printJson({ vms, unreadable });
+    printText(`the controller will read ${countText(vms, "VM")} again before a failover`);
+    printUnreadable(stateFolder(options), unreadable);
   } finally {
     await store.close();
   }

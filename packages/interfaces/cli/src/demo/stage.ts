@@ -244,7 +244,7 @@ export async function inVirtualTime(
   const [cluster, config] = [newCluster(clock), adjust(readConfig())];
   const store = await openStore({ path, clock });
   try {
-    const settings = await LiveConfig.open(config, new Set(), store.intents);
+    const settings = await LiveConfig.open(config, new Set(), store.intents, store.seals);
     const service = new Service({
       world: cluster.connect("controller").world,
       store,

@@ -8,8 +8,9 @@ import { refuseLostStore } from "../access/lost-store.ts";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import { httpTransport } from "../access/http-transport.ts";
 import { announced } from "../access/running-service.ts";
-import { databaseOf } from "../access/state-store.ts";
+import { databaseOf, openStateStore } from "../access/state-store.ts";
 import type { Database } from "../access/state-store.ts";
+import { restoreKeyFix, unreadableSecrets, wrongKeyText } from "../access/unreadable-secrets.ts";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
 import { localTime, size } from "../output/units.ts";
@@ -27,6 +28,7 @@ export function stateQuestions(journal: string, serviceUrl: string | undefined):
         return database === undefined ? storeFindings(journal) : [await databaseFinding(database)];
       },
     },
+    { area: "state", name: "secrets", ask: async () => await secretFindings(folder) },
     { area: "service", name: "controller", ask: async (signal) => [await serviceFinding(journal, serviceUrl, signal)] },
   ];
 }
@@ -63,6 +65,25 @@ async function spaceFinding(folder: string): Promise<Finding> {
   const consequence = "if the disk is full, no VM can be migrated, because Trunkline cannot record the migration";
   const isEnough = freeBytes >= limits.freeSpaceNeededBytes;
   return { ...about, state: isEnough ? "degraded" : "missing", message, consequence, fix: "free some disk space" };
+}
+
+async function secretFindings(folder: string): Promise<readonly Finding[]> {
+  // The question about the store reports why it cannot be opened.
+  const store = await openStateStore({ state: folder }, true).catch(() => undefined);
+  if (store === undefined) return [];
+  const secrets = await unreadableSecrets(folder, store).finally(async () => await store.close());
+  if (secrets.length === 0) return [];
+  return [
+    {
+      area: "state",
+      name: "secrets",
+      isNeeded: false,
+      state: "degraded",
+      message: `${wrongKeyText(folder)}: ${secrets.map(({ what }) => what).join(", ")}`,
+      consequence: "this controller cannot send these alarms, or log in to these devices",
+      fix: `${restoreKeyFix}: ${secrets.map(({ fix }) => fix).join("; ")}`,
+    },
+  ];
 }
 
 async function databaseFinding(database: Database): Promise<Finding> {

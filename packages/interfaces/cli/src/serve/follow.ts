@@ -14,6 +14,7 @@ import type { World } from "@trunkline/ports";
 import { LeaderWatch, reachOf, waitForLead } from "@trunkline/election";
 import { assemble } from "./assemble.ts";
 import type { AssembleOptions } from "./assemble.ts";
+import { watchSecrets } from "./watch-secrets.ts";
 import { withoutWrites } from "../access/state-store.ts";
 
 const limits = {
@@ -25,6 +26,7 @@ export interface FollowOptions {
   readonly config: ServiceConfig;
   /** Paths of the settings in the configuration file, which take precedence over stored ones. */
   readonly fileFields: ReadonlySet<string>;
+  readonly folder: string;
   readonly logger: Logger;
   readonly world: World;
   readonly reader: PostgresStore;
@@ -70,13 +72,14 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
   const alarms = await followerAlarms({
     problem: () => watch.problem,
     readSending: async () => {
-      const settings = await LiveConfig.open(config, options.fileFields, reader.intents);
+      const settings = await LiveConfig.open(config, options.fileFields, reader.intents, reader.seals);
       return { ...settings.alarms, senders: liveAlarmSenders(config.alarms, systemClock, settings)() };
     },
     clock: systemClock,
     log: serviceLogOf(logger),
   });
   try {
+    await watchSecrets(options.folder, reader, logger, abortController.signal);
     const url = await listen(app, config.listen);
     options.onListening(url);
     const declared = new Set(world.inventory.hosts.map(({ name }) => name));

@@ -32,6 +32,7 @@ import { notifyReady } from "./notify-systemd.ts";
 import { policyTrials } from "./policy-trials.ts";
 import { logProcessErrors, usesPrettyLog } from "./service-output.ts";
 import { giveUpLead, takeLead, urlForOthers } from "./take-lead.ts";
+import { watchSecrets } from "./watch-secrets.ts";
 import { simulationFolder } from "../access/running-simulation.ts";
 
 export interface ServeOptions extends GlobalOptions {
@@ -141,7 +142,7 @@ async function run(serving: Serving): Promise<void> {
     },
     freeBytes: async () => (store.keyOf === undefined ? await freeBytesIn(folder) : undefined),
   });
-  const settings = await LiveConfig.open(config, writtenFields(options.config), store.intents);
+  const settings = await LiveConfig.open(config, writtenFields(options.config), store.intents, store.seals);
   const { service, app } = await assemble({
     settings,
     world,
@@ -171,6 +172,7 @@ async function run(serving: Serving): Promise<void> {
     writeLocalToken(folder, local.secret);
     noteStoreInUse(folder);
     const adminToken = await firstToken(store, folder);
+    await watchSecrets(folder, store, logger, abortController.signal);
     await service.start();
     world.physicalSwitches?.();
     state = { isReady: true, why: "" };

@@ -6,7 +6,7 @@ import { accessSync, constants, existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname } from "node:path";
 import { systemClock } from "@trunkline/adapters";
-import { databaseClient, makeFolder } from "@trunkline/config";
+import { Seals, databaseClient, keyFileIn, makeFolder } from "@trunkline/config";
 import { openPostgres, openStore, storeLimits } from "@trunkline/store";
 import type { Logger, ServiceConfig } from "@trunkline/config";
 import type { Collector } from "@trunkline/controller";
@@ -59,8 +59,9 @@ export async function takeLead(options: LeadOptions): Promise<Lead | undefined> 
     return { store: await openStore({ path, clock, keptEvents }), config };
   }
   const address = databaseClient(database);
+  const seals = new Seals(keyFileIn(folder));
   const takeOver = async (): Promise<PostgresStore> => {
-    const store = await openPostgres({ address, clock, keptEvents });
+    const store = await openPostgres({ address, clock, keptEvents, seals });
     store.lost.addEventListener("abort", () => {
       endAtOnce(folder, logger, store.lost.reason);
     });
@@ -72,7 +73,7 @@ export async function takeLead(options: LeadOptions): Promise<Lead | undefined> 
     if (!(error instanceof TrunklineError) || error.code !== "store.locked") throw error;
     logger.info({ leader: error.details }, "another controller is the leader");
   }
-  const reader = await openPostgres({ address, clock, readOnly: true });
+  const reader = await openPostgres({ address, clock, readOnly: true, seals });
   let port = config.listen.port;
   let world: World | undefined;
   let isTaken = false;

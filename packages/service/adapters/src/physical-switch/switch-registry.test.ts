@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), "trunkline-switches-"));
 afterAll(() => {
   rmSync(folder, { recursive: true });
 });
-const file = join(folder, "switches.json");
+const file = join(folder, "switches.logins.json");
 const leaf1: SnmpAccess = { address: "192.0.2.7", port: 161, login: { version: "2c", community: "a-secret" } };
 const leaf2: SnmpAccess = {
   address: "2001:db8::7",

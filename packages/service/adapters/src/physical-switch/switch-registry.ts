@@ -1,14 +1,9 @@
-/**
- * Stores the added switches and their logins, with encrypted secrets. The file is read on every access, so a running
- * controller uses changes immediately.
- */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+/** Stores the added switches and their logins. */
 import { z } from "zod";
 import { TrunklineError, commandLine, snmpAuthentications, snmpPrivacies } from "@trunkline/model";
 import type { PhysicalSwitchAccess } from "@trunkline/model";
-import { writeOwn } from "@trunkline/config";
-import { Seals, jsonOf, sealedSchema } from "../system/sealed-secrets.ts";
+import { LoginFile, oldSecretSchema } from "../logins/login-file.ts";
+import type { LoginKind } from "../logins/login-file.ts";
 
 const loginSchema = z.discriminatedUnion("version", [
   z.strictObject({ version: z.literal("2c") }),
@@ -21,16 +16,26 @@ const loginSchema = z.discriminatedUnion("version", [
     context: z.string().optional(),
   }),
 ]);
-const fileSchema = z.strictObject({
-  version: z.literal(1),
-  switches: z.record(
-    z.string(),
-    z.strictObject({ address: z.string(), port: z.int(), login: loginSchema, secrets: sealedSchema }),
-  ),
-});
+const entrySchema = z.object({ address: z.string(), port: z.int(), login: loginSchema });
+const oldFileSchema = z.object({ switches: z.record(z.string(), entrySchema.extend({ secrets: oldSecretSchema })) });
 
-type Entries = z.output<typeof fileSchema>["switches"];
-export type StoredSwitch = Entries[string];
+/** `sealed` changes with each new secret. */
+export type StoredSwitch = z.output<typeof entrySchema> & { readonly sealed?: string | undefined };
+
+export const switchLogins: LoginKind<z.output<typeof entrySchema>> = {
+  kind: "switches",
+  noun: "login of the switch",
+  entry: entrySchema,
+  enterAgain: (name) =>
+    `${commandLine`trunkline network switch remove ${name}`}, then ${commandLine`trunkline network switch add ${name}`}`,
+  readOld: (json) =>
+    Object.entries(oldFileSchema.parse(json).switches).map(([name, { secrets, ...entry }]) => ({
+      name,
+      entry,
+      secret: secrets,
+      owner: [name, entry.address, String(entry.port)],
+    })),
+};
 
 export const loginText = ({ login }: Pick<StoredSwitch, "login">): string =>
   login.version === "2c" ? "SNMP v2c" : `${login.version === "3" ? "SNMP v3" : "ssh"} as ${login.user}`;
@@ -60,59 +65,37 @@ function partsOf(login: Login): readonly [StoredSwitch["login"], readonly string
 }
 
 export class SwitchRegistry {
-  readonly #file: string;
-  readonly #seals: Seals;
+  readonly #file: LoginFile<z.output<typeof entrySchema>>;
 
   constructor(folder: string) {
-    this.#file = join(folder, "switches.json");
-    this.#seals = new Seals(join(folder, "switches.key"));
+    this.#file = new LoginFile(folder, switchLogins);
   }
 
   list(): ReadonlyMap<string, StoredSwitch> {
-    return new Map(Object.entries(this.#read()));
+    const sealed = new Map(this.#file.records().map(({ name, content }) => [name, content?.sealed]));
+    return new Map([...this.#file.list()].map(([name, entry]) => [name, { ...entry, sealed: sealed.get(name) }]));
   }
 
   set(name: string, { address, port, login }: PhysicalSwitchAccess): void {
     const [shown, secrets] = partsOf(login);
-    const sealed = this.#seals.seal(JSON.stringify(secrets), [name, address, String(port)]);
-    this.#write({ ...this.#read(), [name]: { address, port, login: shown, secrets: sealed } });
+    this.#file.set(name, { address, port, login: shown }, JSON.stringify(secrets));
   }
 
   remove(name: string): boolean {
-    const switches = this.#read();
-    if (!Object.hasOwn(switches, name)) return false;
-    this.#write(Object.fromEntries(Object.entries(switches).filter(([other]) => other !== name)));
-    return true;
+    return this.#file.remove(name);
   }
 
   open(name: string): PhysicalSwitchAccess {
-    const entry = this.list().get(name);
+    const entry = this.#file.list().get(name);
     if (entry === undefined) throw new TrunklineError("switch.unknown", `there is no switch "${name}"`);
-    const { address, port, login, secrets } = entry;
-    try {
-      const opened = z.array(z.string()).parse(JSON.parse(this.#seals.open(secrets, [name, address, String(port)])));
-      return { address, port, login: loginWith(login, opened) };
-    } catch (cause) {
-      throw new TrunklineError(
-        "switch.refused",
-        `the login of switch ${name} cannot be decrypted, because the key in the state folder has changed`,
-        {
-          hint: `Enter the login again with: ${commandLine`trunkline network switch remove ${name}`}, then ${commandLine`trunkline network switch add ${name}`}`,
-          cause,
-        },
-      );
-    }
-  }
-
-  #read(): Entries {
-    if (!existsSync(this.#file)) return {};
-    const parsed = fileSchema.safeParse(jsonOf(readFileSync(this.#file, "utf8")));
-    if (parsed.success) return parsed.data.switches;
-    throw new TrunklineError("store.foreign", `${this.#file} is damaged, or belongs to another version of Trunkline`);
-  }
-
-  #write(switches: Entries): void {
-    writeOwn(this.#file, `${JSON.stringify({ version: 1, switches }, null, 2)}\n`);
+    const secrets = this.#file.secretOf(name);
+    if (secrets !== undefined)
+      return { ...entry, login: loginWith(entry.login, z.array(z.string()).parse(JSON.parse(secrets))) };
+    throw new TrunklineError(
+      "switch.refused",
+      `the login of switch ${name} cannot be decrypted, because the key in the state folder has changed`,
+      { hint: `Restore secrets.key, or enter the login again with: ${switchLogins.enterAgain(name, entry)}` },
+    );
   }
 }
 

@@ -12,7 +12,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const file = (): string => join(folder, "power-accounts.json");
+const file = (): string => join(folder, "power-accounts.logins.json");
 
 describe("accounts of management controllers", () => {
   it("can be read by another process, listed without passwords, and removed", () => {
@@ -25,7 +25,7 @@ describe("accounts of management controllers", () => {
 
   it("are encrypted on disk and readable only by their owner", () => {
     new PowerAccounts(folder).set("rack-1", { user: "trunkline", password: "geheim-7" });
-    for (const path of [file(), join(folder, "power-accounts.key")]) {
+    for (const path of [file(), join(folder, "secrets.key")]) {
       const content = readFileSync(path, "utf8");
       expect(content).not.toContain("geheim-7");
       expect(content).not.toContain(Buffer.from("geheim-7").toString("base64").slice(0, 8));
@@ -43,7 +43,7 @@ describe("accounts of management controllers", () => {
     expect(() => accounts.open("rack-1")).toThrow(/cannot be decrypted/);
     writeFileSync(file(), sealed);
     const elsewhere = mkdtempSync(join(folder, "copy-"));
-    copyFileSync(file(), join(elsewhere, "power-accounts.json"));
+    copyFileSync(file(), join(elsewhere, "power-accounts.logins.json"));
     expect(() => new PowerAccounts(elsewhere).open("rack-1")).toThrow(/cannot be decrypted/);
     expect(accounts.open("rack-1").password).toBe("geheim-7");
   });

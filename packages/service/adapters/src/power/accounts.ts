@@ -1,82 +1,64 @@
-/**
- * Stores the logins of management controllers with encrypted passwords. The file is read on every access, so a running
- * controller uses changes immediately.
- */
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+/** Stores the logins of management controllers. */
+import { readFileSync, statSync } from "node:fs";
 import { z } from "zod";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type { PowerLogin } from "@trunkline/model";
 import type { PowerCredentials } from "@trunkline/ports";
-import { writeOwn } from "@trunkline/config";
-import { Seals, jsonOf, sealedSchema } from "../system/sealed-secrets.ts";
+import { LoginFile, oldSecretSchema } from "../logins/login-file.ts";
+import type { LoginKind } from "../logins/login-file.ts";
 
 export type Credentials = PowerCredentials;
 
-const fileSchema = z.strictObject({
-  version: z.literal(1),
-  accounts: z.record(z.string(), z.strictObject({ user: z.string(), ...sealedSchema.shape })),
-});
+const entrySchema = z.object({ user: z.string() });
+const oldFileSchema = z.object({ accounts: z.record(z.string(), oldSecretSchema.extend(entrySchema.shape)) });
 
-type SealedAccounts = z.output<typeof fileSchema>["accounts"];
+export const powerLogins: LoginKind<z.output<typeof entrySchema>> = {
+  kind: "power-accounts",
+  noun: "power account",
+  entry: entrySchema,
+  enterAgain: (name, { user }) => commandLine`trunkline host power account set ${name} --user ${user}`,
+  readOld: (json) =>
+    Object.entries(oldFileSchema.parse(json).accounts).map(([name, { user, ...secret }]) => ({
+      name,
+      entry: { user },
+      secret,
+      owner: [name, user],
+    })),
+};
 
 export class PowerAccounts {
-  readonly #file: string;
-  readonly #seals: Seals;
+  readonly #file: LoginFile<z.output<typeof entrySchema>>;
 
   constructor(folder: string) {
-    this.#file = join(folder, "power-accounts.json");
-    this.#seals = new Seals(join(folder, "power-accounts.key"));
+    this.#file = new LoginFile(folder, powerLogins);
   }
 
   list(): readonly { readonly name: string; readonly user: string }[] {
-    return Object.entries(this.#read()).map(([name, { user }]) => ({ name, user }));
+    return [...this.#file.list()].map(([name, { user }]) => ({ name, user }));
   }
 
   set(name: string, { user, password }: Credentials): void {
-    const entry = { user, ...this.#seals.seal(password, [name, user]) };
-    this.#write({ ...this.#read(), [name]: entry });
+    this.#file.set(name, { user }, password);
   }
 
   remove(name: string): boolean {
-    const accounts = this.#read();
-    if (!Object.hasOwn(accounts, name)) return false;
-    this.#write(Object.fromEntries(Object.entries(accounts).filter(([other]) => other !== name)));
-    return true;
+    return this.#file.remove(name);
   }
 
   open(name: string): Credentials {
-    const accounts = this.#read();
-    const entry = Object.hasOwn(accounts, name) ? accounts[name] : undefined;
+    const entry = this.#file.list().get(name);
     if (entry === undefined) {
       throw new TrunklineError("power.refused", `there is no power account "${name}"`, {
         hint: `Add it with: ${commandLine`trunkline host power account set ${name} --user USER`}`,
       });
     }
-    try {
-      const { user, ...sealed } = entry;
-      return { user, password: this.#seals.open(sealed, [name, user]) };
-    } catch (cause) {
-      throw new TrunklineError(
-        "power.refused",
-        `the power account "${name}" cannot be decrypted, because the key in the state folder has changed`,
-        {
-          hint: `Enter the password again with: ${commandLine`trunkline host power account set ${name} --user ${entry.user}`}`,
-          cause,
-        },
-      );
-    }
-  }
-
-  #read(): SealedAccounts {
-    if (!existsSync(this.#file)) return {};
-    const parsed = fileSchema.safeParse(jsonOf(readFileSync(this.#file, "utf8")));
-    if (parsed.success) return parsed.data.accounts;
-    throw new TrunklineError("store.foreign", `${this.#file} is damaged, or belongs to another version of Trunkline`);
-  }
-
-  #write(accounts: SealedAccounts): void {
-    writeOwn(this.#file, `${JSON.stringify({ version: 1, accounts }, null, 2)}\n`);
+    const password = this.#file.secretOf(name);
+    if (password !== undefined) return { user: entry.user, password };
+    throw new TrunklineError(
+      "power.refused",
+      `the power account "${name}" cannot be decrypted, because the key in the state folder has changed`,
+      { hint: `Restore secrets.key, or enter the password again with: ${powerLogins.enterAgain(name, entry)}` },
+    );
   }
 }
 

@@ -4,12 +4,14 @@
  */
 import { sql } from "kysely";
 import type { ClientConfig } from "pg";
+import { Seals } from "@trunkline/config";
 import { TrunklineError } from "@trunkline/model";
-import type { Clock, Store } from "@trunkline/ports";
+import type { Clock, SharedLogins, Store, StoredLogin } from "@trunkline/ports";
 import { first } from "../sql/access.ts";
-import type { Access, Steps } from "../sql/access.ts";
+import type { Access, Query, Steps } from "../sql/access.ts";
 import { mergeHostTables } from "../sql/merge-host-tables.ts";
-import { SqlStore } from "../sql/sql-store.ts";
+import { markerTable, sealOldSecrets } from "../sql/seal-old-secrets.ts";
+import { SqlStore, loginRowOf } from "../sql/sql-store.ts";
 import { queryOf } from "../sql/tables.ts";
 import type { LastHolder } from "../sqlite/lease.ts";
 import { databaseFailed, openConnections } from "./connections.ts";
@@ -32,9 +34,12 @@ export interface PostgresOptions {
   readonly clock: Clock;
   readonly readOnly?: boolean;
   readonly keptEvents?: number;
+  /** Absent: secrets can be read only by this process, and those of earlier versions stay as they are. */
+  readonly seals?: Seals;
 }
 
-export interface PostgresStore extends Store {
+export interface PostgresStore extends Store, SharedLogins {
+  readonly seals: Seals;
   readonly access: Access;
   readonly lastHolder: LastHolder | null;
   /** Aborts when this process loses the lease. Never aborts for readers. */
@@ -50,13 +55,15 @@ export interface PostgresStore extends Store {
 }
 
 export async function openPostgres(options: PostgresOptions): Promise<PostgresStore> {
-  const { address, clock, readOnly = false, keptEvents } = options;
+  const { address, clock, readOnly = false, keptEvents, seals } = options;
   const connections = await openConnections(address);
   try {
     await prepare(connections, readOnly);
     const lease = readOnly ? undefined : await Lease.take(connections.lease, clock);
-    const store = new OpenedStore(connections, clock, lease, keptEvents);
+    const store = new OpenedStore(connections, clock, lease, seals ?? new Seals(), keptEvents);
     if (!readOnly) await store.access.write(mergeOldTables);
+    if (!readOnly && seals !== undefined && (await store.access.all(tableNamed(markerTable))).length > 0)
+      await sealOldSecrets(store, async () => await eraseOldRows(connections));
     return store;
   } catch (cause) {
     await connections.close();
@@ -69,9 +76,18 @@ export async function openPostgres(options: PostgresOptions): Promise<PostgresSt
  * merged with the upgrade of the schema.
  */
 function* mergeOldTables(): Steps<void> {
-  const table = sql`select 1 from pg_tables where schemaname = current_schema() and tablename = 'evacuation'`;
-  if ((yield* first(queryOf(table))) !== undefined) yield* mergeHostTables();
+  if ((yield* first(tableNamed("evacuation"))) !== undefined) yield* mergeHostTables();
 }
+
+const tableNamed = (name: string): Query =>
+  queryOf(sql`select 1 from pg_tables where schemaname = current_schema() and tablename = ${name}`);
+
+/** A table's file keeps the old versions of its rows. A failure must not keep the controller from leading. */
+const eraseOldRows = async ({ readers }: Connections): Promise<boolean> =>
+  await readers.query("vacuum full setting, definition, replaced_definition").then(
+    () => true,
+    () => false,
+  );
 
 async function prepare({ writer }: Connections, readOnly: boolean): Promise<void> {
   const client = await writer.connect();
@@ -90,8 +106,14 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
   readonly #lease: Lease | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(connections: Connections, clock: Clock, lease: Lease | undefined, keptEvents: number | undefined) {
-    super(new PostgresAccess(connections, clock, lease), keptEvents);
+  constructor(
+    connections: Connections,
+    clock: Clock,
+    lease: Lease | undefined,
+    seals: Seals,
+    keptEvents: number | undefined,
+  ) {
+    super(new PostgresAccess(connections, clock, lease), seals, keptEvents);
     this.#connections = connections;
     this.#clock = clock;
     this.#lease = lease;
@@ -115,6 +137,13 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
        insert into controller values ($1, $2, clock_timestamp())
        on conflict (id) do update set public_key = excluded.public_key, seen = excluded.seen`,
       [controller, publicKey],
+    );
+  }
+
+  async shareLogin(login: StoredLogin): Promise<void> {
+    await this.#connections.readers.query(
+      "insert into login values ($1, $2) on conflict (id) do update set login = excluded.login",
+      loginRowOf(login),
     );
   }
 

@@ -21,6 +21,7 @@ const keys = {
   setting: ["id"],
   alarm: ["id"],
   network_reading: ["device"],
+  login: ["id"],
   pool: ["name"],
   restart: ["vm"],
   last_seen: ["vm"],

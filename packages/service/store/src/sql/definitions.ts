@@ -1,5 +1,6 @@
 /** Stores VM definitions compressed, because UEFI variables are half a MiB of mostly zeros. */
 import { gunzipSync, gzipSync } from "node:zlib";
+import type { Seals } from "@trunkline/config";
 import type {
   DiskChange,
   FolderProof,
@@ -15,15 +16,21 @@ import { run } from "./access.ts";
 import type { Access } from "./access.ts";
 import { JsonTable } from "./json-table.ts";
 import { replaceAll } from "./replace.ts";
+import { hasSealedParts, openXml, sealXml } from "./sealed-xml.ts";
 import { sqlOf } from "./tables.ts";
 import { sqlLimits } from "./limits.ts";
+
+const lockedDisk =
+  "the login of a network disk cannot be decrypted, because secrets.key in the state folder has changed";
 
 export class SqlDefinitions implements Definitions {
   readonly #access: Access;
   readonly #diskChanges: JsonTable<DiskChange>;
   readonly #folderProofs: JsonTable<FolderProof>;
+  readonly #seals: Seals;
 
-  constructor(access: Access) {
+  constructor(access: Access, seals: Seals) {
+    this.#seals = seals;
     this.#access = access;
     this.#diskChanges = new JsonTable(access, "disk_change", "vm", "change");
     this.#folderProofs = new JsonTable(access, "folder_proof", "id", "proof");
@@ -43,7 +50,10 @@ export class SqlDefinitions implements Definitions {
 
   async find(vm: VmId): Promise<BackedUpVm | undefined> {
     const [row] = await this.#access.all(sqlOf.selectFrom("definition").select("packed").where("vm", "=", vm));
-    return row && (JSON.parse(gunzipSync(Buffer.from(row.packed, "base64")).toString("utf8")) as BackedUpVm);
+    if (row === undefined) return undefined;
+    const stored = JSON.parse(gunzipSync(Buffer.from(row.packed, "base64")).toString("utf8")) as BackedUpVm;
+    const xml = openXml(stored.xml, vm, this.#seals);
+    return { ...stored, xml, ...(hasSealedParts(xml) && { lacks: [...stored.lacks, lockedDisk] }) };
   }
 
   async put(definitions: readonly BackedUpVm[]): Promise<void> {
@@ -52,9 +62,14 @@ export class SqlDefinitions implements Definitions {
       name: definition.name,
       host: definition.host,
       read_at: definition.readAt,
-      packed: gzipSync(JSON.stringify(definition)).toString("base64"),
+      packed: gzipSync(JSON.stringify(this.#sealed(definition))).toString("base64"),
     }));
     await this.#access.write(() => run(...replaceAll("definition", ["vm"], rows)));
+  }
+
+  #sealed(definition: BackedUpVm): BackedUpVm {
+    const { vm, xml, lacks } = definition;
+    return { ...definition, xml: sealXml(xml, vm, this.#seals), lacks: lacks.filter((lack) => lack !== lockedDisk) };
   }
 
   async remove(vms: readonly VmId[]): Promise<void> {
@@ -66,13 +81,16 @@ export class SqlDefinitions implements Definitions {
     const rows = await this.#access.all(
       sqlOf.selectFrom("replaced_definition").select("definition").where("vm", "=", vm),
     );
-    const definitions = rows.map(({ definition }) => JSON.parse(definition) as ReplacedDefinition);
+    const definitions = rows
+      .map(({ definition }) => JSON.parse(definition) as ReplacedDefinition)
+      .map((stored) => ({ ...stored, xml: openXml(stored.xml, vm, this.#seals) }));
     return definitions.toSorted((one, other) => (one.at < other.at ? 1 : -1));
   }
 
   async putReplaced(definition: ReplacedDefinition): Promise<void> {
     const { vm, host } = definition;
-    const row = { id: JSON.stringify([vm, host]), vm, definition: JSON.stringify(definition) };
+    const sealed = { ...definition, xml: sealXml(definition.xml, vm, this.#seals) };
+    const row = { id: JSON.stringify([vm, host]), vm, definition: JSON.stringify(sealed) };
     await this.#access.write(() => run(...replaceAll("replaced_definition", ["id"], [row])));
   }
 

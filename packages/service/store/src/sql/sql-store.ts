@@ -1,3 +1,5 @@
+import type { Seals } from "@trunkline/config";
+import type { StoredLogin } from "@trunkline/ports";
 import type { Access } from "./access.ts";
 import { SqlAccounts } from "./accounts.ts";
 import { SqlAnswerLog } from "./answer-log.ts";
@@ -6,6 +8,7 @@ import { SqlDefinitions } from "./definitions.ts";
 import { SqlDiskRecords } from "./disk-records.ts";
 import { SqlEventLog } from "./event-log.ts";
 import { SqlIntents } from "./intents.ts";
+import { JsonTable } from "./json-table.ts";
 import { SqlJournal } from "./journal.ts";
 import { SqlLoadHistory } from "./load-history.ts";
 import { sharedLimits } from "@trunkline/ports";
@@ -13,6 +16,7 @@ import { SqlTasks } from "./tasks.ts";
 
 export abstract class SqlStore<Kind extends Access> {
   readonly access: Kind;
+  readonly seals: Seals;
   readonly events: SqlEventLog;
   readonly journal: SqlJournal;
   readonly intents: SqlIntents;
@@ -24,8 +28,9 @@ export abstract class SqlStore<Kind extends Access> {
   readonly disks: SqlDiskRecords;
   readonly tasks: SqlTasks;
 
-  constructor(access: Kind, keptEvents: number = sharedLimits.storedEvents) {
+  constructor(access: Kind, seals: Seals, keptEvents: number = sharedLimits.storedEvents) {
     this.access = access;
+    this.seals = seals;
     this.events = new SqlEventLog(access, keptEvents);
     this.journal = new SqlJournal(access, this.events, async () => await this.close());
     this.tasks = new SqlTasks(access, this.events);
@@ -34,9 +39,20 @@ export abstract class SqlStore<Kind extends Access> {
     this.audit = new SqlAuditLog(access);
     this.answers = new SqlAnswerLog(access);
     this.loads = new SqlLoadHistory(access);
-    this.definitions = new SqlDefinitions(access);
+    this.definitions = new SqlDefinitions(access, seals);
     this.disks = new SqlDiskRecords(access, this.events);
+  }
+
+  /** The logins that controllers share, or that a backup has taken from its state folder. */
+  async logins(): Promise<readonly StoredLogin[]> {
+    return await new JsonTable<StoredLogin>(this.access, "login", "id", "login").all();
   }
 
   abstract close(): Promise<void>;
 }
+
+/** Returns the values of the columns `id` and `login`. */
+export const loginRowOf = (login: StoredLogin): [string, string] => [
+  JSON.stringify([login.kind, login.name]),
+  JSON.stringify(login),
+];

@@ -33,6 +33,7 @@ export interface Tables {
   readonly setting: { readonly id: number; readonly settings: string };
   readonly alarm: { readonly id: string; readonly record: string };
   readonly network_reading: { readonly device: string; readonly reading: string };
+  readonly login: { readonly id: string; readonly login: string };
   readonly pool: { readonly name: string; readonly pool: string };
   readonly restart: { readonly vm: string; readonly restart: string };
   readonly last_seen: { readonly vm: string; readonly seen: string };

@@ -6,7 +6,8 @@ import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from "
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { TrunklineError } from "@trunkline/model";
-import type { Clock } from "@trunkline/ports";
+import type { Clock, StoredLogin } from "@trunkline/ports";
+import { loginRowOf } from "../sql/sql-store.ts";
 import { attempt, openReadOnly, openWritable, storeFailed } from "./connection.ts";
 import { inspectFile } from "./schema.ts";
 
@@ -14,14 +15,16 @@ export interface BackupOptions {
   readonly from: string;
   readonly to: string;
   readonly clock: Clock;
+  /** The logins of the state folder. The backup of an older store has no table for them. */
+  readonly logins?: readonly StoredLogin[];
 }
 
 /** Copies a store of any schema version, even if another process uses the store. */
-export async function backUpStore({ from, to, clock }: BackupOptions): Promise<void> {
+export async function backUpStore({ from, to, clock, logins }: BackupOptions): Promise<void> {
   if (!existsSync(from) || inspectFile(from).isEmpty) throw noStore(from);
   const database = attempt("opened", () => openReadOnly(from));
   try {
-    await backUp(database, to, clock.timestamp());
+    await backUp(database, to, clock.timestamp(), logins);
   } finally {
     database.close();
   }
@@ -32,10 +35,15 @@ export const noStore = (path: string): TrunklineError =>
     hint: "Set the state folder with --state.",
   });
 
-export async function backUp(database: DatabaseSync, path: string, at: string): Promise<void> {
+export async function backUp(
+  database: DatabaseSync,
+  path: string,
+  at: string,
+  logins?: readonly StoredLogin[],
+): Promise<void> {
   reserve(path);
   try {
-    copyTo(database, `${path}.part`, at);
+    copyTo(database, `${path}.part`, at, logins);
     renameSync(`${path}.part`, path);
     flush(dirname(path));
   } catch (cause) {
@@ -46,7 +54,7 @@ export async function backUp(database: DatabaseSync, path: string, at: string): 
 }
 
 /** Writes a copy without a lease and replaces an existing file. */
-export function copyTo(database: DatabaseSync, path: string, at: string): void {
+export function copyTo(database: DatabaseSync, path: string, at: string, logins: readonly StoredLogin[] = []): void {
   rmSync(path, { force: true });
   closeSync(openSync(path, "wx", 0o600));
   database.prepare("vacuum into ?").run(path);
@@ -54,6 +62,9 @@ export function copyTo(database: DatabaseSync, path: string, at: string): void {
   try {
     // Clears the lease, which still names the original's process.
     copy.prepare("update lease set pid = 0, started = '', command = command || ' (copied ' || ? || ')'").run(at);
+    const hasTable = copy.prepare("select 1 from sqlite_schema where name = 'login'").all().length > 0;
+    for (const login of hasTable ? logins : [])
+      copy.prepare("replace into login values (?, ?)").run(...loginRowOf(login));
   } finally {
     copy.close();
   }

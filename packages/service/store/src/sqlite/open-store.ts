@@ -10,9 +10,10 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { TrunklineError } from "@trunkline/model";
-import type { Clock, Store } from "@trunkline/ports";
-import { giveToFolderOwner, makeFolder } from "@trunkline/config";
+import type { Clock, SharedLogins, Store } from "@trunkline/ports";
+import { Seals, giveToFolderOwner, keyFileIn, makeFolder } from "@trunkline/config";
 import type { Access } from "../sql/access.ts";
+import { markerTable, sealOldSecrets } from "../sql/seal-old-secrets.ts";
 import { SqlStore } from "../sql/sql-store.ts";
 import { SqliteAccess } from "./sqlite-access.ts";
 import { backUp, noStore } from "./backup.ts";
@@ -31,7 +32,9 @@ export interface StoreOptions {
   readonly keptEvents?: number;
 }
 
-export interface OpenStore extends Store {
+export interface OpenStore extends Store, Pick<SharedLogins, "logins"> {
+  /** Their key is in the folder of the store. */
+  readonly seals: Seals;
   readonly access: Access;
   readonly lastHolder: LastHolder | null;
   announce(url: string): Promise<void>;
@@ -44,22 +47,42 @@ export async function openStore(options: StoreOptions): Promise<OpenStore> {
   const readOnly = options.readOnly ?? false;
   const database = readOnly ? openToRead(options.path) : openToWrite(options.path);
   try {
-    return new SqliteStore(database, new Connection(database), { ...options, readOnly }, false);
+    const seals = new Seals(options.path === inMemory ? undefined : keyFileIn(dirname(options.path)));
+    const store = new SqliteStore(database, new Connection(database), { ...options, readOnly, seals }, false);
+    const isUnsealed =
+      !readOnly && database.prepare("select 1 from sqlite_schema where name = ?").all(markerTable).length > 0;
+    if (isUnsealed) await sealOldSecrets(store, async () => options.path === inMemory || eraseOldPages(database));
+    return store;
   } catch (cause) {
     database.close();
     throw storeFailed(`the store ${options.path} could not be opened`, cause);
   }
 }
 
+/**
+ * Free pages and the log keep the content of changed rows. A full disk or another reader can prevent their removal,
+ * which must not keep the controller from starting.
+ */
+function eraseOldPages(database: DatabaseSync): boolean {
+  try {
+    database.exec("vacuum");
+    return database.prepare("pragma wal_checkpoint(truncate)").all()[0]?.["busy"] === 0;
+  } catch {
+    return false;
+  }
+}
+
+type SealedOptions = StoreOptions & { readonly seals: Seals };
+
 class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
   readonly lastHolder: LastHolder | null;
   readonly #database: DatabaseSync;
   readonly #connection: Connection;
-  readonly #options: StoreOptions;
+  readonly #options: SealedOptions;
 
-  constructor(database: DatabaseSync, connection: Connection, options: StoreOptions, isSuccessor: boolean) {
+  constructor(database: DatabaseSync, connection: Connection, options: SealedOptions, isSuccessor: boolean) {
     const { clock, path, readOnly = false } = options;
-    super(new SqliteAccess(connection, clock, readOnly), options.keptEvents);
+    super(new SqliteAccess(connection, clock, readOnly), options.seals, options.keptEvents);
     this.#database = database;
     this.#connection = connection;
     this.#options = options;

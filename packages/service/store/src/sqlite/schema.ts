@@ -149,6 +149,11 @@ export const migrations: readonly (readonly string[])[] = [
     "create index task_by_parent on task (parent, sequence) where parent is not null",
   ],
   ["create table network_reading (device text primary key, reading text not null) strict"],
+  [
+    "create table login (id text primary key, login text not null) strict",
+    // Exists until the secrets of earlier versions are sealed, and their clear text is erased (sql/seal-old-secrets.ts).
+    "create table unsealed_secrets (id integer) strict",
+  ],
 ];
 
 /** The migration to this version also merges older tables. PostgreSQL does that later, see `open-postgres.ts`. */

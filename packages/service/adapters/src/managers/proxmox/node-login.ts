@@ -9,7 +9,7 @@ import { hostNeighbours } from "../../lldpd/host-neighbours.ts";
 import { forReading } from "../../shell/host-shell.ts";
 import { SshConnection } from "../../ssh/ssh-connection.ts";
 import { sshShell } from "../../ssh/ssh-shell.ts";
-import { jsonOf } from "../../system/sealed-secrets.ts";
+import { jsonOf } from "../../system/json-of.ts";
 
 /** Only root can read the list of members, which the cluster's file system provides (pmxcfs). */
 const identity = ["sh", "-c", "uname -n; cat /etc/pve/.members 2>/dev/null"];
