@@ -149,18 +149,13 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       () => false,
     );
     if (!(await Promise.race([isMissed, command.ended.then(() => false)]))) return;
-    const mirror = /<mirror[^>]* file='([^']+)'/.exec(await virsh(lab, host, "dumpxml", vm))?.[1];
-    await (mirror === undefined ? saveAndRestore() : restartOn(mirror));
+    await restart();
   }
 
-  async function restartOn(path: string): Promise<void> {
-    await virsh(lab, host, "resume", vm);
+  async function restart(): Promise<void> {
     await livingGuest(lab, vm);
     // The guest of the lab has no shutdown, but flushes each record.
     await virsh(lab, host, "destroy", vm);
-    const [file, [, stored]] = [join(state, "repaired.xml"), await images()];
-    writeFileSync(file, (await virsh(lab, host, "dumpxml", vm)).replace(stored, path));
-    await virsh(lab, host, "define", file);
     await boot();
   }
 
@@ -180,11 +175,6 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     } finally {
       await service.stopped();
     }
-  }
-
-  async function saveAndRestore(): Promise<void> {
-    await virsh(lab, host, "save", vm, "/srv/fast/memory");
-    await virsh(lab, host, "restore", "/srv/fast/memory", "--running");
   }
 
   const killEmulator = async (): Promise<void> => {
@@ -588,20 +578,20 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
   });
 
   /** libvirt is in this state if it dies between its order to QEMU and the record of that order. */
-  test("stays paused, and keeps both images, if QEMU has switched and libvirt has missed it", async () => {
+  test("continues on the new image if QEMU has switched and libvirt has missed it", async () => {
     await expectKept(async () => {
-      const [before] = await images();
       const { path, ended } = await dyingController({ when: "after", record: 5, signal: "SIGKILL" });
       await ended;
       await virsh(lab, host, "suspend", vm);
       await switchInQemu();
-      await awaitAlarm("virsh save");
-      expect([await virsh(lab, host, "domstate", vm), await images()]).toEqual(["paused", [before, before]]);
-      await saveAndRestore();
-      expect(await settledByNextController()).toMatchObject({ outcome: "failed", uses: before });
-      await onHost("ls", path);
-      await virsh(lab, host, "destroy", vm);
-      return before;
+      // The old image becomes outdated, and nothing shows this afterwards.
+      await virsh(lab, host, "resume", vm);
+      await livingGuest(lab, vm);
+      await virsh(lab, host, "suspend", vm);
+      expect(await settledByNextController()).toMatchObject({ outcome: "completed", uses: path });
+      expect(await virsh(lab, host, "domstate", vm)).toBe("running");
+      expect(await onHost("ls", "/var/lib/libvirt/qemu/save")).toBe("");
+      return path;
     });
   });
 
@@ -617,9 +607,9 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       await lab.killLibvirtd(host);
       await onHost("cp", "/srv/fast/status.xml", status);
       await lab.startLibvirtd(host);
-      await awaitAlarm("choose the new image");
-      expect(await virsh(lab, host, "domstate", vm)).toBe("paused");
-      await restartOn(path);
+      await awaitAlarm("start it again");
+      expect([await virsh(lab, host, "domstate", vm), (await images())[1]]).toEqual(["running", path]);
+      await restart();
       expect(await settledByNextController()).toMatchObject({ outcome: "completed", uses: path });
       return path;
     });

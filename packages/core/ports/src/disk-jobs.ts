@@ -28,6 +28,13 @@ export interface DiskJobs {
    * afterwards report the old image although QEMU has switched (seen with libvirt 9.0).
    */
   usesImage?(vm: VmId, path: string, signal: AbortSignal): Promise<boolean>;
+  /** Like `storeCopiedDisk`, for a VM that already uses the new image without libvirt's knowledge. */
+  storeUsedImage?(change: StoredDiskChange, signal: AbortSignal): Promise<void>;
+  /**
+   * Saves the memory of such a VM, and starts it from there with the new image. A paused guest stays paused. If the call
+   * breaks off after the save, the VM's next start completes it.
+   */
+  reopenDisk?(change: StoredDiskChange, signal: AbortSignal): Promise<void>;
   /** Flushes of the guest since its start. Undefined: the host does not count them at the moment. */
   diskFlushes?(vm: VmId, target: string, signal: AbortSignal): Promise<DiskFlushes | undefined>;
   /** Pauses the guest. `Hypervisor.resume` continues it. */

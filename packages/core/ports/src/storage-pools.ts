@@ -17,15 +17,15 @@ export interface StoragePools {
   diskErrors(signal: AbortSignal): Promise<readonly VmDiskError[]>;
   /**
    * Returns the disks of all VMs, running or not. Sizes are null if they were not reported, for VMs with network disks,
-   * and for VMs whose images `isStalled` rejects.
+   * for VMs whose storage stalls, and for running VMs whose storage `isStalled` cannot test.
    */
   vmDisks(signal: AbortSignal, isStalled?: StallTest): Promise<readonly VmDisks[]>;
   /** Returns the images of VMs and of their stored definitions and snapshots. */
   imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]>;
 }
 
-/** Returns true if any of the images is on storage that does not answer. */
-export type StallTest = (images: readonly DiskBacking[]) => Promise<boolean>;
+/** Returns true if any of the images is on storage that does not answer, and undefined if one could not be tested. */
+export type StallTest = (images: readonly DiskBacking[]) => Promise<boolean | undefined>;
 
 export interface StoragePoolReading {
   readonly name: string;

@@ -47,6 +47,7 @@ export const domainProcedures = {
   domainPmSuspendForDuration: remote(261, struct({ dom, target: uint, durationSeconds: uhyper, flags: uint }), nothing),
   domainPmWakeup: remote(267, domAndFlags, nothing),
   domainRename: remote(358, struct({ dom, newName: optional(string), flags: uint }), struct({ ret: int })),
+  domainSaveFlags: remote(232, struct({ dom, to: string, xml: optional(string), flags: uint }), nothing),
   domainManagedSave: remote(182, domAndFlags, nothing),
   domainHasManagedSaveImage: remote(183, domAndFlags, struct({ result: int })),
   domainManagedSaveRemove: remote(184, domAndFlags, nothing),

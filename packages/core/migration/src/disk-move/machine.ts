@@ -18,6 +18,7 @@ import type { MoveFailure } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { settleDisk } from "./settle.ts";
 import { isDiskMoveCancellable } from "./state.ts";
+import type { DiskVerdict } from "./settle.ts";
 import type {
   DiskMoveEffect,
   DiskMoveEvent,
@@ -120,9 +121,7 @@ function judge(before: DiskMoveUnderWay, observation: DiskObservation): DiskMove
     case "doubt":
       return unsettled(state, verdict.why, true);
     case "misreported":
-      if (state.phase === "unsettled" && state.why === verdict.why) return to(state, pollLater);
-      // A person takes over the pause.
-      return unsettled({ ...state, newest: verdict.newest, isPausedByUs: false }, verdict.why, true);
+      return repairMissedSwitch(state, verdict);
     case "copying":
       return duringCopy(state, verdict.isReady, observation);
     case "moved": {
@@ -153,6 +152,23 @@ function judge(before: DiskMoveUnderWay, observation: DiskObservation): DiskMove
       if (state.isPausedByUs && observation.kind === "present") return to(state, { kind: "resume" });
       return clean({ ...state, uses: verdict.uses, failure: ended(verdict.why) }, false);
   }
+}
+
+/** The guest may have run unnoticed, so only the new image counts from now on. */
+function repairMissedSwitch(
+  before: DiskMoveUnderWay,
+  { remedy, mayRun, why }: Extract<DiskVerdict, { kind: "misreported" }>,
+): DiskMoveStepResult {
+  if (before.phase === "unsettled" && before.why === why && before.newest === "new" && !before.isPausedByUs)
+    return to(before, pollLater);
+  const state = { ...before, phase: "proving", newest: "new", uses: "new", why: null } as const;
+  if (remedy === "store-new" && state.attempt < limits.diskStoreAttempts)
+    return to({ ...state, attempt: state.attempt + 1 }, { kind: remedy });
+  // Only once, because each attempt stops the guest while its memory is saved.
+  if (remedy === "reopen" && state.wasReopened !== true) return to({ ...state, wasReopened: true }, { kind: remedy });
+  if (mayRun && state.isPausedByUs) return to({ ...state, phase: "switching" }, { kind: "resume" });
+  // A person takes over the pause.
+  return unsettled({ ...state, isPausedByUs: false }, why, true);
 }
 
 function duringCopy(before: DiskMoveUnderWay, isReady: boolean, observation: DiskObservation): DiskMoveStepResult {

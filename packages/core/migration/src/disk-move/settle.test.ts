@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
+import { stepDiskMove } from "./machine.ts";
 import { settleDisk } from "./settle.ts";
-import type { DiskMoveUnderWay, DiskObservation } from "./state.ts";
+import type { DiskMoveEvent, DiskMoveState, DiskMoveUnderWay, DiskObservation } from "./state.ts";
 
 type Present = Extract<DiskObservation, { readonly kind: "present" }>;
 type Row = readonly [
@@ -53,28 +54,35 @@ it("waits for a silent host, and gives up if the VM is gone", () => {
   expect(settleDisk({ kind: "gone" }, { newest: "old" }).kind).toBe("changed");
 });
 
-it.each([
-  ["paused", "equal", "equal"],
-  ["running", "equal", "new"],
-  ["paused", "new", "new"],
-  ["running", "either", "new"],
-] as const)(
-  "a %s VM whose switch libvirt has missed waits for a person; newest data: %s → %s",
-  (power, newest, after) => {
-    const observation = {
-      kind: "present",
-      power,
-      live: "old",
-      stored: "old",
-      copy: "none",
-      isMisreported: true,
-    } as const;
-    expect(settleDisk(observation, { newest })).toMatchObject({ kind: "misreported", newest: after });
-  },
-);
+/** Plays a disk move from the moment at which libvirt has missed the switch of its paused guest. */
+function repair(stored: Present["stored"], trouble?: "stale copy" | "store-new" | "reopen"): readonly string[] {
+  let sight: Present = { kind: "present", power: "paused", live: "old", stored, copy: "none", isMisreported: true };
+  if (trouble === "stale copy") sight = { ...sight, hasStaleCopy: true };
+  const begun = stepDiskMove({ phase: "queued" }, { kind: "start", volume: "given", pauses: true }).state;
+  let state = { ...begun, phase: "switching", newest: "equal", isPausedByUs: true, attempt: 1 } as DiskMoveState;
+  let event: DiskMoveEvent = { kind: "sighted", sight };
+  const done = new Set<string>();
+  for (let turn = 0; turn < 100 && state.phase !== "completed" && state.phase !== "unsettled"; turn += 1) {
+    const taken = stepDiskMove(state, event);
+    const kind = taken.effects[0]?.kind ?? "look";
+    state = taken.state;
+    if (kind !== "look") done.add(kind);
+    if (kind === "store-new" && trouble !== kind) sight = { ...sight, stored: "new" };
+    if (kind === "reopen" && trouble !== kind)
+      sight = { kind: "present", power: "paused", live: "new", stored: "new", copy: "none" };
+    if (kind === "resume") sight = { ...sight, power: "running" };
+    event = kind === "prove" ? { kind: "proved", sight, note: null } : { kind: "sighted", sight };
+  }
+  return [...done, state.phase];
+}
 
-it("does not advise to save a VM whose copy libvirt still lists", () => {
-  const observation = { kind: "present", power: "paused", live: "old", stored: "old", copy: "none" } as const;
-  const verdict = settleDisk({ ...observation, isMisreported: true, hasStaleCopy: true }, { newest: "equal" });
-  expect(verdict).toMatchObject({ newest: "new", why: expect.stringContaining("choose the new image") as string });
+it.each([
+  ["old", undefined, ["store-new", "reopen", "resume", "prove", "completed"]],
+  ["old", "stale copy", ["store-new", "resume", "unsettled"]],
+  ["old", "reopen", ["store-new", "reopen", "resume", "unsettled"]],
+  ["old", "store-new", ["store-new", "unsettled"]],
+  ["none", undefined, ["resume", "unsettled"]],
+  ["other", undefined, ["unsettled"]],
+] as const)("after a missed switch with the stored image %s and the trouble %s: %j", (stored, trouble, steps) => {
+  expect(repair(stored, trouble)).toEqual(steps);
 });

@@ -16,8 +16,17 @@ export type DiskVerdict =
   | { readonly kind: "store-old" }
   /** A start from either image could lose data, so a person must choose. */
   | { readonly kind: "doubt"; readonly why: string }
-  /** libvirt would start, migrate and copy the VM with the old image, which the guest no longer writes to. */
-  | { readonly kind: "misreported"; readonly newest: "equal" | "new"; readonly why: string }
+  /**
+   * libvirt would start, migrate and copy the VM with the old image, which the guest no longer writes to. `remedy` is
+   * the next step, and `why` tells a person what to do if that step is impossible.
+   */
+  | {
+      readonly kind: "misreported";
+      readonly remedy: "store-new" | "reopen" | undefined;
+      /** The next start would use the new image, or there is no next start. */
+      readonly mayRun: boolean;
+      readonly why: string;
+    }
   /** The disk was changed outside this disk move, so neither image is removed. */
   | { readonly kind: "changed"; readonly uses: "old" | "new" | "unknown"; readonly why: string };
 
@@ -26,8 +35,7 @@ export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMo
   if (observation.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
   const { power, live, stored, copy, whyNoCopy } = observation;
   if (power === "off") return settleOff(observation, newest);
-  if (observation.isMisreported === true)
-    return misreported[power === "paused" && newest === "equal" && observation.hasStaleCopy !== true ? "equal" : "new"];
+  if (observation.isMisreported === true) return misreported(observation);
   if (live === "old" && newest === "new") return rolledBack;
   if (copy !== "none" && live === "old") return { kind: "copying", isReady: copy === "ready" };
   switch (live) {
@@ -59,18 +67,21 @@ const stayed = (mayRemove: boolean, why: string): DiskVerdict => ({
 
 const missedSwitch = "QEMU uses the new image, but libvirt has missed the switch and reports the old one";
 
-const misreported = {
-  equal: {
+/** libvirt learns of the new image only with a new QEMU process. Saving a VM without a definition would remove it. */
+function misreported({ stored, hasStaleCopy }: Extract<DiskObservation, { kind: "present" }>): DiskVerdict {
+  const mayRun = stored === "new" || stored === "none";
+  const canSave = stored === "new" && hasStaleCopy !== true;
+  const advice =
+    stored === "new"
+      ? "Shut it down and start it again"
+      : "Shut it down, give its definition the new image, and start it";
+  return {
     kind: "misreported",
-    newest: "equal",
-    why: `${missedSwitch}. The VM stays paused, so both images have the same data. Do not resume it. Continue it on the old image with: virsh save VM FILE; virsh restore FILE --running`,
-  },
-  new: {
-    kind: "misreported",
-    newest: "new",
-    why: `${missedSwitch}, which is outdated. Do not migrate or save the VM. Resume it if it is paused, shut it down, choose the new image with virsh edit, and start it`,
-  },
-} as const satisfies Record<string, DiskVerdict>;
+    remedy: stored === "old" ? "store-new" : canSave ? "reopen" : undefined,
+    mayRun,
+    why: `${missedSwitch}, which is outdated. Do not migrate or save the VM. ${advice}`,
+  };
+}
 
 const rolledBack: DiskVerdict = {
   kind: "changed",

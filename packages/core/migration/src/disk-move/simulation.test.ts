@@ -71,6 +71,9 @@ class Host {
       case "store-live":
         if (this.power !== "off") this.stored = this.live;
         return { kind: "tried" };
+      case "store-new":
+      case "reopen":
+        throw new Error("this host never misses a switch");
       case "resume":
         if (this.power !== "paused") return { kind: "tried" };
         this.power = "running";

@@ -39,6 +39,8 @@ export interface DiskMoveUnderWay {
   readonly needsPerson?: boolean;
   /** `due`: the copy is ended, and then begins again with synchronous writes. `used`: it has begun again. */
   readonly synchronousWrites?: "due" | "used";
+  /** The effect `reopen` was ordered. */
+  readonly wasReopened?: boolean;
 }
 
 export type ImageName = "old" | "new" | "other" | "none";
@@ -91,6 +93,10 @@ export type DiskMoveEffect =
   /** Pauses the guest if `pauses` is set, and switches it to the new image. */
   | { readonly kind: "switch"; readonly pauses: boolean }
   | { readonly kind: "store-live" }
+  /** Makes the stored definition name the new image, although libvirt reports that the guest uses the old one. */
+  | { readonly kind: "store-new" }
+  /** Saves the VM's memory, and restores it with the new image. */
+  | { readonly kind: "reopen" }
   | { readonly kind: "resume" }
   /** Checks that everything names the new image, and records the old one as left behind. */
   | { readonly kind: "prove" }

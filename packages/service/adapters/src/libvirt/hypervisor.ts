@@ -90,7 +90,9 @@ import {
   diskPlaces,
   limitDiskCopy,
   startDiskCopy,
+  reopenDisk,
   storeCopiedDisk,
+  storeImage,
   storeLiveDisk,
   switchDisk,
   usesImage,
@@ -561,6 +563,16 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void> {
     const store = async (connection: Connection): Promise<void> => await storeLiveDisk(connection, vm, target, signal);
     await this.#on(`store the new image of disk ${target}`, signal, store);
+  }
+
+  async storeUsedImage(change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+    const store = async (connection: Connection): Promise<void> => await storeImage(connection, change, signal);
+    await this.#on(`store the new image of disk ${change.target}`, signal, store);
+  }
+
+  async reopenDisk(change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+    const reopen = async (connection: Connection): Promise<void> => await reopenDisk(connection, change, signal);
+    await this.#on(`save and restore the VM with the new image of disk ${change.target}`, signal, reopen);
   }
 
   async storeCopiedDisk(change: StoredDiskChange, signal: AbortSignal): Promise<void> {

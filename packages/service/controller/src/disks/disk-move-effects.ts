@@ -10,6 +10,7 @@ import type {
   DiskPlaces,
   HostFiles,
   Store,
+  StoredDiskChange,
   World,
 } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -99,6 +100,12 @@ export class DiskEffects {
       case "store-live":
         this.#isFlushed = false;
         return await this.#tried(async () => await this.#host.storeLiveDisk(vm, disk, signal));
+      case "store-new":
+        this.#isFlushed = false;
+        return await this.#tried(async () => await this.#host.storeUsedImage?.(this.#change, signal));
+      case "reopen":
+        // The duration depends on the VM's memory, so the calls have their own timeouts.
+        return await this.#tried(async () => await this.#host.reopenDisk?.(this.#change, this.#options.signal));
       case "resume": {
         const resumed = await tryRead(this.#host.resume(vm, signal));
         if (!resumed.known) return await this.#tried(async () => await Promise.reject(new Error(resumed.why)));
@@ -133,13 +140,17 @@ export class DiskEffects {
 
   /** Asks for the locks again, because the journal may have taken long since the last answer. */
   async #storeCopy(signal: AbortSignal): Promise<void> {
-    const { id, host, vm, disk, plan } = this.#options.request;
+    const { id, host, plan } = this.#options.request;
     await requireWholeCopy(this.#options.world, [host, host], plan, signal);
     const copy = await this.#files().imageCopy(id, signal);
     if (!copy.known || copy.value.kind !== "ready")
       throw new TrunklineError("host.failed", copy.known ? "the copy has ended" : copy.why);
-    const { from, to, capacityBytes } = plan;
-    await this.#host.storeCopiedDisk({ vm, target: disk, fromPath: from.path, to, capacityBytes }, signal);
+    await this.#host.storeCopiedDisk(this.#change, signal);
+  }
+
+  get #change(): StoredDiskChange {
+    const { vm, disk, plan } = this.#options.request;
+    return { vm, target: disk, fromPath: plan.from.path, to: plan.to, capacityBytes: plan.capacityBytes };
   }
 
   /**
@@ -161,7 +172,8 @@ export class DiskEffects {
     const isOffline = request.plan.offline !== undefined;
     if (observation.kind !== "present" || observation.stored !== "new" || this.#isFlushed) return observation;
     // A VM that has stopped since the switch would start from the new image.
-    const isSwitched = isOffline || observation.live === "new" || observation.power === "off";
+    const usesNew = observation.live === "new" || observation.isMisreported === true;
+    const isSwitched = isOffline || usesNew || observation.power === "off";
     if (!isSwitched) return observation;
     if ((await this.#flush()) || !isOffline) return observation;
     // No guest waits, so the journal calls the new image the newest one only when the definition is safe.

@@ -253,11 +253,43 @@ export async function storeCopiedDisk(
   if (places?.live !== undefined) throw new TrunklineError("host.failed", "the VM was started");
   if (places?.stored?.path !== fromPath)
     throw new TrunklineError("host.failed", `the disk ${target} of the VM is no longer ${fromPath}`);
-  const args = { dom: domByUuid(vm), flags: xmlFlags.secure | xmlFlags.inactive };
-  const stored = parseXml((await connection.call("domainGetXmlDesc", args, { signal })).xml);
-  const settings = ["encryption", "seclabel"].flatMap((name) => findAll(findDisk(stored, target), "source", name));
-  const xml = buildXml(withImageOf(stored, targetDisk(change, settings), target));
+  await storeImage(connection, change, signal);
+}
+
+export async function storeImage(connection: Connection, change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+  const xml = await xmlWithImage(connection, change, xmlFlags.inactive, signal);
   await connection.call("domainDefineXmlFlags", { xml, flags: 0 }, { signal });
+}
+
+/** libvirt restores a VM at its next start from the file with its name here (qemuDomainObjStart). */
+const managedSaveFolder = "/var/lib/libvirt/qemu/save";
+/** Time to write or read the memory of a large VM. */
+const saveMs = 3_600_000;
+
+/** A managed save takes no definition, so a start after it could continue the guest on the outdated image. */
+export async function reopenDisk(connection: Connection, change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+  const { dom } = await connection.call("domainLookupByUuid", { uuid: change.vm }, { signal });
+  const xml = await xmlWithImage(connection, change, xmlFlags.migratable, signal);
+  const options = { signal, timeoutMs: saveMs };
+  await connection.call(
+    "domainSaveFlags",
+    { dom, to: `${managedSaveFolder}/${dom.name}.save`, xml, flags: 0 },
+    options,
+  );
+  await connection.call("domainCreate", { dom }, options);
+}
+
+async function xmlWithImage(
+  connection: Connection,
+  change: StoredDiskChange,
+  flags: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const args = { dom: domByUuid(change.vm), flags: xmlFlags.secure | flags };
+  const domain = parseXml((await connection.call("domainGetXmlDesc", args, { signal })).xml);
+  const disk = findDisk(domain, change.target);
+  const settings = ["encryption", "seclabel"].flatMap((name) => findAll(disk, "source", name));
+  return buildXml(withImageOf(domain, targetDisk(change, settings), change.target));
 }
 
 /** Takes the image of a disk, with format, slice and encryption, from another definition of the same VM. */

@@ -149,7 +149,10 @@ export async function vmDisksOf(
   const harmless = vms.map(async ({ dom, disks }) => {
     const images = disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
     const hasImage = images.some(({ kind }) => kind !== "empty");
-    return !hasImage || images.some(mayBeRemote) || (await isStalled?.(images)) === true ? [] : [dom];
+    if (!hasImage || images.some(mayBeRemote)) return [];
+    const hasGuest = dom.id >= 0;
+    const mayStall = isStalled !== undefined && ((await isStalled(images)) ?? hasGuest);
+    return mayStall ? [] : [dom];
   });
   const sizes = await sizesOf(connection, (await Promise.all(harmless)).flat(), signal);
   return vms.map(({ dom, disks }) => ({

@@ -20,7 +20,10 @@ async function capacityOf(backings: readonly DiskBacking[], own: object = {}, is
     storageAnswers: async () => known(true),
     ...own,
   };
-  const hypervisor = { diskSizes: async () => [{ capacityBytes: inQemu }] };
+  const hypervisor = {
+    domainState: async () => ({ kind: "present", power: "running" }),
+    diskSizes: async () => [{ capacityBytes: inQemu }],
+  };
   const world = { files: () => files, hypervisor: () => hypervisor } as unknown as World;
   const disks = backings.map((backing, at): VmDisk => ({
     target: `vd${at}`,
@@ -48,6 +51,12 @@ it("asks QEMU only if the storage of all disks has answered", async () => {
   expect(await capacityOf([file, rbd], unreadable)).toBe(inQemu);
   const stalled = { ...unreadable, openCephImage: async () => known({ kind: "silent", why: "" }) };
   await expect(capacityOf([file, rbd], stalled)).rejects.toThrow("no answer");
+});
+
+it("shows no size if the storage cannot be tested, but an empty drive needs no test", async () => {
+  const untested = { storageAnswers: async () => unknown("Permission denied") };
+  expect(await capacityOf([file], untested, true)).toBeUndefined();
+  expect(await capacityOf([file, { kind: "empty" }], {}, true)).toBe(inQemu);
 });
 
 it.each([

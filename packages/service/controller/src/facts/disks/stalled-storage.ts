@@ -57,14 +57,18 @@ export function stallTestOf(files: HostFiles | undefined, signal: AbortSignal): 
   const tests = new Map<string | undefined, Promise<Known<boolean>>>();
   const test = async (image: DiskBacking): Promise<Known<boolean>> =>
     await remembered(tests, storageOf(image), async () => await storageAnswers(files, image, signal));
-  return async (images) => (await Promise.all(images.map(test))).some((answers) => answers.known && !answers.value);
+  return async (images) => {
+    const results = await Promise.all(images.filter(({ kind }) => kind !== "empty").map(test));
+    if (results.some((answers) => answers.known && !answers.value)) return true;
+    return results.every((answers) => answers.known) ? false : undefined;
+  };
 }
 
 export interface SizeQuestion {
   readonly host: HostName;
   readonly vm: Pick<VmDescription, "id" | "name" | "disks">;
   readonly targets: readonly string[];
-  /** The sizes are only shown, so a VM with a network disk does without them. */
+  /** The sizes are only shown, so a VM with a network disk or untested storage does without them. */
   readonly isOptional?: boolean;
 }
 
@@ -86,7 +90,13 @@ export async function readDiskSizes(
     const sizes = await Promise.all(disks.map(async (disk) => files && (await sizeOf(files, host, disk, signal))));
     if (sizes.every((size) => size !== undefined)) return sizes;
   }
-  if (await stallTestOf(files, signal)(images))
+  const isStalled = await stallTestOf(files, signal)(images);
+  if (isStalled === undefined && isOptional) {
+    const state = await world.hypervisor(host).domainState(vm.id, signal);
+    // Only a stopped VM has no guest that could freeze.
+    if (state.kind !== "present" || state.power !== "shutoff") return undefined;
+  }
+  if (isStalled === true)
     throw new TrunklineError("host.failed", `${host} gets no answer from the storage of a disk of ${vm.name}`, {
       hint: "Check the storage server and the storage network.",
     });
