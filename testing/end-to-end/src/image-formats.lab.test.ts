@@ -124,30 +124,30 @@ describe.runIf(process.getuid?.() === 0)("the copy of an image", { timeout: 300_
     expect([outcome, text]).toEqual(["completed", text]);
   }
 
+  async function followAdvice(vm: string, blocks: readonly CheckResult[]): Promise<void> {
+    const advice = `trunkline disk move ${vm} vda --to ${folder} --format qcow2`;
+    expect(blocks.map(({ fix }) => fix).join("\n")).toContain(advice);
+    const { outcome, text } = await trunkline(...advice.split(" ").slice(1));
+    expect([outcome, text]).toEqual(["completed", text]);
+  }
+
   async function restart(host: string, vm: string): Promise<void> {
     await sh(host, `virsh destroy ${vm} || true; virsh start ${vm}`);
   }
 
   describe.each(images)("in the format %s with %s", (format, options, refused) => {
     test.for(ways)("arrives whole, or is refused by the dry run: %s", async (way, { skip }) => {
-      const defined = await define(format, options).catch((error: unknown) => String(error));
-      if (typeof defined === "string") {
-        expect(defined).toMatch(/unknown driver format/);
-        return skip("libvirt does not know this format");
-      }
-      const { vm, path } = defined;
+      const { vm, path } = await define(format, options).catch((error: unknown) => {
+        skip(String(error).includes("unknown driver format"), "libvirt does not know this format");
+        throw error;
+      });
       await virsh(lab, source, "start", vm);
       if (way.startsWith("stopped")) await virsh(lab, source, "destroy", vm);
       const data = await dataOf(source, vm);
       const { checks = [], text } = await trunkline(...commandOf(way, vm), "--dry-run");
       const blocks = checks.filter(({ severity }) => severity === "block");
       expect([blocks.length > 0, text]).toEqual([refused.includes(way), text]);
-      if (blocks.length > 0) {
-        const advice = `trunkline disk move ${vm} vda --to ${folder} --format qcow2`;
-        expect(blocks.map(({ fix }) => fix).join("\n")).toContain(advice);
-        const converted = await trunkline(...advice.split(" ").slice(1));
-        expect([converted.outcome, converted.text]).toEqual(["completed", converted.text]);
-      }
+      if (blocks.length > 0) await followAdvice(vm, blocks);
       await expectCopy(way, vm);
       // The copy must not need any file of the old image.
       await sh(source, `rm ${folder}/${vm}[.-]*`);

@@ -1,6 +1,8 @@
 /** The stored settings that are secrets. */
-import type { Settings } from "./live-config.ts";
+import type { Intents } from "@trunkline/ports";
 import type { Seals } from "./sealed-secrets.ts";
+
+type Settings = Awaited<ReturnType<Intents["settings"]>>;
 
 export const secretPaths = {
   mailPassword: "alarms.mail.password",
@@ -11,7 +13,7 @@ export const secretPaths = {
 export type SecretPath = (typeof secretPaths)[keyof typeof secretPaths];
 
 /** A sealed value has another key, which a follower with an older version ignores. */
-export const sealedPathOf = (path: SecretPath): string => `sealed.${path}`;
+const sealedPathOf = (path: SecretPath): string => `sealed.${path}`;
 
 /** A secret cannot be decrypted if somebody has changed where it is sent. */
 function ownerOf(path: SecretPath, settings: Settings): readonly string[] {

@@ -124,7 +124,7 @@ function filesOf(facts: NewImageFacts): Part {
   return lost(
     "warn",
     `${from.path} keeps its data in ${otherFiles}. The copy is a single image with all data`,
-    `trunkline disk leftovers lists only ${from.path}, so remove the other files on ${source} yourself when nothing needs them`,
+    `the list of leftovers has only ${from.path}, so remove the other files on ${source} yourself when nothing needs them`,
   );
 }
 

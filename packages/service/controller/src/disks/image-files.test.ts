@@ -1,6 +1,6 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { hostName } from "@trunkline/model";
+import { hostName, messageOf } from "@trunkline/model";
 import type { ImageContents } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { expect, it } from "vitest";
@@ -24,7 +24,7 @@ async function compare(method: "file" | "convert", copy: Known<ImageContents>, l
   const plan = { from: place, to: place, capacityBytes: 4_096, offline: { method } };
   return await requireWholeCopy(world, [hostName("h1"), hostName("h2")], plan, new AbortController().signal).then(
     () => "whole",
-    (error: Error) => error.message,
+    messageOf,
   );
 }
 
