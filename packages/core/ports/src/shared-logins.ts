@@ -8,6 +8,8 @@ export interface StoredLogin {
     readonly entry: string;
     readonly sealed: string;
   } | null;
+  /** Only for a login from a file of a version before 0.5.0: when that file was last changed or copied. */
+  readonly oldFileMs?: number | undefined;
 }
 
 /** The logins of all controllers. A follower may write them too, because commands change them on any machine. */

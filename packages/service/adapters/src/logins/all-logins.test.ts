@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { keyFileIn } from "@trunkline/config";
@@ -112,6 +112,15 @@ it("controllers with the same key share new, changed and removed logins, and the
     expect(new PowerAccounts(folder).open("rack-1")).toEqual({ user: "root", password: "new" });
     expect(new SwitchRegistry(folder).list().size).toBe(0);
   }
+});
+
+it.each(["first", "last"])("the newer one of two old files counts, if its controller is upgraded %s", async (turn) => {
+  const [shared, outdated, newer] = [database(), oldFolder(), oldFolder()];
+  utimesSync(join(outdated, "switches.json"), 0, 0);
+  const switchesOf = (folder: string) => new SwitchRegistry(folder).list();
+  const expected = switchesOf(newer);
+  await share(shared, ...(turn === "first" ? [newer, outdated] : [outdated, newer]), outdated, newer);
+  expect([switchesOf(outdated), switchesOf(newer)]).toEqual([expected, expected]);
 });
 
 it("a controller with another key keeps its own logins, names the others, and gets them with the key", async () => {

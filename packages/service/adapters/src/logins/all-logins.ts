@@ -76,7 +76,9 @@ function stepFor(
   // A controller with another key must not replace a working login by one that it cannot use itself.
   if (isLocked(file, own) !== isLocked(file, other) && own.state !== "changed")
     return isLocked(file, own) ? "take" : undefined;
-  if (own.state === "changed") return "send";
+  // Before 0.5.0, an administrator may have changed a login without copying its file to the other controllers.
+  const hasNewerFile = own.state === "imported" && (own.oldFileMs ?? 0) > (other.oldFileMs ?? Infinity);
+  if (own.state === "changed" || hasNewerFile) return "send";
   return own.state === "imported" || !isDeepStrictEqual(own.content, other.content) ? "take" : undefined;
 }
 
@@ -86,10 +88,11 @@ const isLocked = (file: LoginFile<unknown>, login: Pick<StoredLogin, "name" | "c
 const take = (file: LoginFile<unknown>, { name, content }: StoredLogin, own: LoginRecord | undefined): void =>
   file.replace({ name, content, state: "shared" }, own ?? null);
 
-const storedOf = ({ kind: { kind } }: LoginFile<unknown>, { name, content }: LoginRecord): StoredLogin => ({
+const storedOf = ({ kind: { kind } }: LoginFile<unknown>, { name, content, oldFileMs }: LoginRecord): StoredLogin => ({
   kind,
   name,
   content,
+  oldFileMs,
 });
 
 function pairsOf(file: LoginFile<unknown>, stored: readonly StoredLogin[]) {

@@ -2,7 +2,7 @@
  * Keeps the logins of one kind in the state folder, with sealed secrets. The file is read on every access, so a running
  * controller uses the changes of commands at once. all-logins.ts exchanges its records with the store.
  */
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
@@ -38,6 +38,7 @@ const recordSchema = z.object({
   content: z.object({ entry: z.string(), sealed: z.string() }).nullable(),
   /** `changed`: newer than the store. `imported`: from an old file, of which other controllers may have a copy. */
   state: z.enum(["changed", "imported", "shared"]),
+  oldFileMs: z.number().optional(),
 });
 const fileSchema = z.object({ version: z.literal(1), logins: z.array(recordSchema) });
 
@@ -122,10 +123,11 @@ export class LoginFile<Entry> {
     } catch (cause) {
       throw damaged(file, cause);
     }
+    const oldFileMs = statSync(file).mtimeMs;
     const added = old.filter(({ name }) => known.every((record) => record.name !== name));
     const records = added.map(({ name, entry, secret: { nonce, sealed, tag }, owner }): LoginRecord => {
       const secret = oldSeals.open([nonce, sealed, tag].join("."), owner);
-      return { name, content: this.#contentOf(name, entry, secret), state: "imported" };
+      return { name, content: this.#contentOf(name, entry, secret), state: "imported", oldFileMs };
     });
     this.#write([...known, ...records]);
     return [...known, ...records];

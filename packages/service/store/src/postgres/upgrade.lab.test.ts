@@ -4,6 +4,7 @@ import { initialState } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { ClientConfig } from "pg";
 import { systemClock } from "@trunkline/adapters";
+import { Seals } from "@trunkline/config";
 import { migrations } from "../sqlite/schema.ts";
 import { diskMoveOf, requestOf } from "../sqlite/store.fixture.ts";
 import { openConnections } from "./connections.ts";
@@ -118,4 +119,18 @@ it("a database of a release without disk moves gets their tables, and keeps its 
   for (const id of ["b", "c"]) await store.disks.putMove(diskMoveOf(id));
   expect(await store.disks.unfinishedMoves()).toEqual([diskMoveOf("b"), diskMoveOf("c")]);
   await store.close();
+});
+
+it("a newer leader seals the secrets of the older one, and reads the logins of a follower", async () => {
+  const address = await server.schema();
+  const before = await open(address);
+  await before.intents.putSettings({ "alarms.webhook.url": "https://hook.test/hush-path" });
+  await before.close();
+  const leader = await openPostgres({ address, clock: systemClock, seals: new Seals() });
+  expect(Object.keys(await leader.intents.settings())).toEqual(["sealed.alarms.webhook.url"]);
+  const follower = await open(address, true);
+  const login = { kind: "switches", name: "leaf1", content: { entry: "{}", sealed: "a.b.c" } };
+  for (const content of [null, login.content]) await follower.shareLogin({ ...login, content });
+  expect(await leader.logins()).toEqual([login]);
+  await Promise.all([leader.close(), follower.close()]);
 });
