@@ -185,7 +185,17 @@ it(
       ({ seed, law, message }) => `${law}: ${message}\n  trunkline simulate fail-anywhere --seed ${seed}`,
     );
     expect(failures).toEqual([]);
-    for (const phase of ["fencing", "fenced", "emptied", "returning", "unproven", "vm running", "hanging start"])
+    for (const phase of [
+      "fencing",
+      "fenced",
+      "emptied",
+      "returning",
+      "unproven",
+      "vm running",
+      "hanging start",
+      "clock back",
+      "clock forward",
+    ])
       expect(metrics.outcomes[phase]).toBeGreaterThan(0);
   },
   timeoutMs,

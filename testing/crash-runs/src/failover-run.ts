@@ -1,10 +1,11 @@
 /**
  * Tests failover in virtual time with a seed. Hosts fail with their VMs, some during a move. Some hosts are only
- * unreachable, some management controllers report a wrong state, and some starts hang and fail. Controllers are killed at random moments. At the
- * end everything responds again, and the records are compared with the cluster.
+ * unreachable, some management controllers report a wrong state, and some starts hang and fail. Controllers are killed at random moments,
+ * and their time of day steps. At the end everything responds again, and the records are compared with the cluster.
  * Invariants in addition to the simulator's own checks, above all `runs-twice`:
  * - `unproven`: a host was considered off, but was on, and was not reset since it last renewed its lease.
  * - `cut-alive`: the power of a host was cut, or its reset requested, although others could see that the host was alive.
+ * - `cut-early`: that happened before the host had been silent for the whole wait.
  * - `wrong-disk`: a VM started from a disk that is not its own newest disk.
  * - `down`: at the end a VM does not run although every host responds and has room.
  * - `left-over`: at the end a host still has the definition of a VM that runs elsewhere. libvirt keeps definitions with
@@ -20,14 +21,16 @@ import type { Store } from "@trunkline/ports";
 import { changesIn, SeededRandom, SimulatedCluster, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
 import type { OpenStore } from "@trunkline/store";
+import { fenceAfterMs } from "@trunkline/scheduler";
 import { drawFailoverScenario, withCephClusters } from "./failover-scenario.ts";
 import type { FailoverFault, FailoverScenario } from "./failover-scenario.ts";
-import type { KillPoint } from "./kill-points.ts";
+import type { KillPoint, KillPointWatch } from "./kill-points.ts";
 import { withLargeVms } from "./large-vms.ts";
 import { limits } from "./limits.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
 import { withOwn } from "./with-own.ts";
+import { stepClockUntil } from "./clock-steps.ts";
 
 export interface FailoverOverrides {
   readonly killPoints?: readonly KillPoint[];
@@ -55,6 +58,7 @@ export async function failoverRun(seed: number, given: FailoverOverrides = {}): 
 }
 
 class Run {
+  readonly #seed: number;
   readonly #given: FailoverOverrides;
   readonly #clock = new VirtualClock();
   readonly #run: RunLog;
@@ -69,10 +73,12 @@ class Run {
   readonly #restarted = new Set<string>();
   readonly #starting = new Set<string>();
   readonly #newFailureOf = changesIn("failure");
+  readonly #troubleSinceMs = new Map<string, number>();
   #endsMs = 0;
 
   constructor(seed: number, given: FailoverOverrides) {
     this.#run = new RunLog(seed, this.#clock);
+    this.#seed = seed;
     this.#given = given;
     this.#random = new SeededRandom(seed);
     const scenario = drawFailoverScenario(seed, this.#random, given.leases);
@@ -118,30 +124,34 @@ class Run {
 
   async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     let store = first;
+    const begin = (killPoint: KillPoint | undefined, onDeath: () => void) => {
+      const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
+      // The store labels its records with the clock of its process.
+      store = store.successor(process.world.clock);
+      onSuccessor(store);
+      return { process, service: this.#begin(store, process, watch) };
+    };
     for (const fault of this.#scenario.faults) void this.#inject(fault);
+    if (this.#given.faults === undefined && this.#given.isPunctual !== true) {
+      const stage = { clock: this.#clock, cluster: this.#cluster, run: this.#run };
+      void stepClockUntil(this.#endsMs, { ...stage, random: new SeededRandom(this.#seed + 4 * apart) });
+    }
     for (const killPoint of this.#given.killPoints ?? this.#drawKillPoints()) {
       const isDead = new AbortController();
-      const { process } = await this.#begin(store, killPoint, () => isDead.abort());
+      const { process } = begin(killPoint, () => isDead.abort());
       const leftMs = Math.max(0, this.#endsMs - this.#clock.nowMs());
       const lifeMs = killPoint.kind === "time" ? Math.min(killPoint.afterMs, leftMs) : leftMs;
       await this.#clock.sleep(lifeMs, isDead.signal).catch(() => undefined);
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never());
-      store = store.successor();
-      onSuccessor(store);
     }
-    const { service } = await this.#begin(store, undefined, () => undefined);
+    const { service } = begin(undefined, () => undefined);
     await this.#clock.sleep(Math.max(0, this.#endsMs - this.#clock.nowMs()), never());
     await this.#settle(store);
     await service.stop(AbortSignal.abort());
   }
 
-  async #begin(
-    store: OpenStore,
-    killPoint: KillPoint | undefined,
-    onDeath: () => void,
-  ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
-    const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
+  #begin(store: OpenStore, process: SimulatedProcess, watch: KillPointWatch): Service {
     this.#cluster.hooks.onCall = (call) => {
       if (call.process === process.name) watch.call(call.name, call.when);
       if (this.#clock.nowMs() >= this.#endsMs || this.#given.isPunctual === true) return undefined;
@@ -180,7 +190,7 @@ class Run {
     life.catch((error: unknown) => {
       if (process.isAlive) this.#run.violate("unsettled", `a controller failed: ${messageOf(error)}`);
     });
-    return { process, service };
+    return service;
   }
 
   #delay(ratio: number): { readonly delayMs: number } | undefined {
@@ -246,6 +256,7 @@ class Run {
   async #inject({ host, kind, atMs, forMs, controller, losesLease }: FailoverFault): Promise<void> {
     const supply = this.#cluster.supply(host);
     await this.#clock.sleep(atMs, never());
+    this.#troubleSinceMs.getOrInsert(host, atMs);
     this.#run.log(
       `${host}: ${kind} for ${Math.round(forMs / 1_000)} s, with ${this.#vmsOn(host).join(", ") || "no VM"}`,
     );
@@ -353,6 +364,9 @@ class Run {
     const supply = this.#cluster.supply(name);
     const judge = (excuse: string | undefined): void => {
       const there = this.#vmsOn(name);
+      const silentMs = this.#clock.nowMs() - (this.#troubleSinceMs.get(name) ?? -Infinity);
+      if (there.length > 0 && silentMs < fenceAfterMs)
+        this.#run.violate("cut-early", `${name} was fenced ${Math.round(silentMs)} ms after its first fault`);
       if (there.length > 0 && excuse === undefined)
         this.#run.violate(
           "cut-alive",

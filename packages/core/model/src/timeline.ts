@@ -4,12 +4,28 @@
  */
 
 export interface Timeline {
-  /** Returns the time that has really passed. Negative if `until` was taken before `from`. */
+  /** Returns the time that has really passed between two past timestamps. Negative if `until` was taken first. */
   msBetween(from: string, until: string): number;
+  /** Like `msBetween`, for a wait that must not end early. It begins again when a controller starts. */
+  waitedMs(since: string, now: string): number;
+  /** @param due a result of `timestampAfter`. */
+  msUntil(due: string, now: string): number;
+}
+
+/** The present, as pure functions get it. */
+export interface Moment {
+  readonly at: string;
+  readonly timeline: Timeline;
+}
+
+/** Returns the timeline of a process that has taken all timestamps itself. */
+export function timelineBy(monotonicMsOf: (at: string) => number): Timeline {
+  const msBetween = (from: string, until: string): number => monotonicMsOf(until) - monotonicMsOf(from);
+  return { msBetween, waitedMs: msBetween, msUntil: (due, now) => msBetween(now, due) };
 }
 
 /** The timeline of a time of day that never steps, as in a saved snapshot. */
-export const calendar: Timeline = { msBetween: (from, until) => Date.parse(until) - Date.parse(from) };
+export const calendar: Timeline = timelineBy(Date.parse);
 
 export const isBefore = (timeline: Timeline, one: string, other: string): boolean => timeline.msBetween(one, other) > 0;
 

@@ -1,5 +1,5 @@
 import { calendar } from "@trunkline/model";
-import type { Timeline } from "@trunkline/model";
+import type { Timeline, Moment } from "@trunkline/model";
 
 /**
  * Time source. `nowMs` never runs backwards. `sleep` rejects with the signal's reason when aborted. `deadline` does not
@@ -17,6 +17,11 @@ export interface Clock {
 }
 
 export const timelineOf = (clock: Pick<Clock, "timeline">): Timeline => clock.timeline ?? calendar;
+
+export const momentOf = (clock: Pick<Clock, "timeline" | "timestamp">): Moment => ({
+  at: clock.timestamp(),
+  timeline: timelineOf(clock),
+});
 
 /** Returns the monotonic time since the clock gave this timestamp. */
 export const msSince = (clock: Pick<Clock, "timeline" | "timestamp">, at: string): number =>

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { isBefore, timestampAfter } from "@trunkline/model";
 import { msSince, timelineOf } from "./clock.ts";
-import { steadyClock } from "./steady-clock.ts";
+import { steadyClock, controllerClock } from "./steady-clock.ts";
 
 function stage() {
   const time = { nowMs: 0, offsetMs: Date.parse("2027-01-01T12:00:00Z") };
@@ -53,3 +53,20 @@ it("a process that is suspended while it reads the clock sees no step", () => {
   pauseMs = 5_000;
   expect(clock.timestamp()).toBe("2027-01-01T12:00:05.000Z");
 });
+
+it.each([3_600_000, 0, -3_600_000])(
+  "a wait begins again in a controller that starts after a step of %i ms",
+  (stepMs) => {
+    const { time, plain, clock: earlier } = stage();
+    const stored = earlier.timestamp();
+    time.nowMs += 20_000;
+    time.offsetMs += stepMs;
+    const clock = controllerClock({ ...plain });
+    const [timeline, startedAt] = [timelineOf(clock), clock.timestamp()];
+    for (const waitedMs of [5_000, 7_200_000]) {
+      time.nowMs = 20_000 + waitedMs;
+      expect(timeline.waitedMs(stored, clock.timestamp())).toBe(waitedMs);
+      expect(isBefore(timeline, stored, startedAt)).toBe(true);
+    }
+  },
+);

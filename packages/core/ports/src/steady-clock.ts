@@ -4,18 +4,18 @@
  * Between two steps, the time of day and the monotonic time differ by a constant, because NTP slews both alike. So one
  * offset for each step is enough. After a step back, the same time of day occurs twice; the number of the step in the
  * timestamp tells the two apart.
- *
- * A timestamp of an earlier process has no known offset, and counts by the time of day at the start of this process.
- * Waits that must not end early therefore begin again when their records are loaded.
  */
-import { stepOf, timestampOf } from "@trunkline/model";
+import { stepOf, timestampOf, timelineBy } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
+import { timelineOf } from "./clock.ts";
 
 const limits = {
   /** Smaller changes of the offset are errors of rounding. */
   leastStepMs: 50,
   /** Number of steps that three digits tell apart. */
   steps: 999,
+  /** Number of remembered timestamps that an earlier controller has left in the future. */
+  futureTimestamps: 100_000,
 } as const;
 
 /** The time from one step to the next. */
@@ -32,6 +32,40 @@ export function steadyClock(clock: Clock): Clock {
   const steady = steadyClocks.get(clock) ?? withTimeline(clock);
   steadyClocks.set(clock, steady).set(steady, steady);
   return steady;
+}
+
+/**
+ * Returns the steady clock of a controller that starts now, and finds the timestamps of earlier ones in its store.
+ * Their offsets are unknown, so their age counts by the time of day. That age may be too long, so `waitedMs` counts from
+ * the start. A timestamp in the future counts as taken just before the start.
+ */
+export function controllerClock(clock: Clock): Clock {
+  const steady = steadyClock(clock);
+  const own = timelineOf(steady);
+  const startedAt = steady.timestamp();
+  const future = new Set<string>();
+  let latestMs = 0;
+
+  const sinceStartMs = (at: string): number => {
+    const ms = own.msBetween(startedAt, at);
+    if (ms > latestMs) latestMs = own.msBetween(startedAt, steady.timestamp());
+    if (ms > latestMs && future.size < limits.futureTimestamps) future.add(at);
+    return ms > latestMs || future.has(at) ? -1 : ms;
+  };
+
+  return {
+    ...steady,
+    timestamp: () => {
+      const at = steady.timestamp();
+      future.delete(at);
+      return at;
+    },
+    timeline: {
+      ...timelineBy(sinceStartMs),
+      waitedMs: (since, now) => sinceStartMs(now) - Math.max(0, sinceStartMs(since)),
+      msUntil: (due, now) => own.msUntil(due, now),
+    },
+  };
 }
 
 function withTimeline(clock: Clock): Clock {
@@ -64,7 +98,7 @@ function withTimeline(clock: Clock): Clock {
   return {
     nowMs: () => clock.nowMs(),
     timestamp,
-    timeline: { msBetween: (from, until) => monotonicMs(until) - monotonicMs(from) },
+    timeline: timelineBy(monotonicMs),
     sleep: (ms, signal) => clock.sleep(ms, signal),
     deadline: (ms) => clock.deadline(ms),
   };

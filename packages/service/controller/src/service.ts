@@ -8,8 +8,8 @@
 import { setMaxListeners } from "node:events";
 import { isDrillVm } from "@trunkline/model";
 import type { ClusterEvent, HostName, Snapshot } from "@trunkline/model";
-import { clusterOfHost } from "@trunkline/ports";
-import type { HypervisorEvent } from "@trunkline/ports";
+import { clusterOfHost, controllerClock, momentOf, timelineOf } from "@trunkline/ports";
+import type { HypervisorEvent, World } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { withKnowledge } from "./knowledge/knowledge.ts";
 import type { MoveContext } from "./moves/judged-move.ts";
@@ -145,8 +145,13 @@ export class Service implements ControlPlane {
 
   constructor(given: ServiceOptions) {
     const { machine = "this machine" } = given;
-    this.storeErrors = new StoreErrors(given.world.clock, machine);
-    const options = { ...given, store: this.storeErrors.watched(given.store) };
+    const clock = controllerClock(given.world.clock);
+    this.storeErrors = new StoreErrors(clock, machine);
+    const options = {
+      ...given,
+      world: Object.create(given.world, { clock: { value: clock } }) as World,
+      store: this.storeErrors.watched(given.store),
+    };
     const { store, log } = options;
     const managed = new ManagedClusters({
       world: withKnowledge(options.world, options.network),
@@ -161,7 +166,6 @@ export class Service implements ControlPlane {
     setMaxListeners(controllerLimits.concurrentQuestions, stopSignal);
 
     const moveEvents = new MoveEvents(store.events, log);
-    const { clock } = world;
     const taskLog = new TaskLog({ store: store.tasks, clock, log });
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
@@ -280,7 +284,7 @@ export class Service implements ControlPlane {
         await moveBack({ world, snapshot: allHosts(), queue, wakeFor }, request),
     });
     const isMigrating = (): boolean => unfinished.admitted().length > 0;
-    const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => clock.timestamp(), log });
+    const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => momentOf(clock), log });
     network.observed.listen(() => void effects.observe(network.links ?? []));
     const queue = new MoveQueue({
       store,
@@ -628,7 +632,11 @@ export class Service implements ControlPlane {
     const observing = { eventWriter, facts, collector, hosts, managed, cluster, network, questions, placements, loads };
     const { alarms: sending } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
-    const ownProblems = () => ({ storeProblem: storeProblem(), overload: collector.ownDelay.overload });
+    const ownProblems = () => ({
+      storeProblem: storeProblem(),
+      overload: collector.ownDelay.overload,
+      timeline: timelineOf(clock),
+    });
     const list = new AlarmList(this, alarmLoads, ownProblems);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);

@@ -92,6 +92,7 @@ export class SimulatedCluster {
   readonly outsider: Outsider;
   readonly inventory: ClusterView["inventory"];
   readonly #clock: Clock;
+  #clockErrorMs = 0;
   readonly #shared: SharedState;
   readonly #spec: ClusterSpec;
   readonly #hosts = new Map<string, Host>();
@@ -158,8 +159,13 @@ export class SimulatedCluster {
     this.inventory = inventoryOf(spec, [...this.#hosts.values()]);
   }
 
+  /** Steps the time of day on the machines of all controllers, also of later ones. Their monotonic time stays. */
+  stepClock(ms: number): void {
+    this.#clockErrorMs += ms;
+  }
+
   connect(name: string): SimulatedProcess {
-    const life = new ProcessLife(name, this.hooks, this.#clock);
+    const life = new ProcessLife(name, this.hooks, this.#clock, () => this.#clockErrorMs);
     const world = simulatedWorld(life, this.#shared.random.fork(), {
       inventory: this.inventory,
       network: this.#shared.network,

@@ -2,6 +2,7 @@
  * A controller process, as the cluster sees it. `die` acts like SIGKILL: the process has no further effect, its
  * promises never settle, its timers never fire, and its connections close.
  */
+import { timestampAfter } from "@trunkline/model";
 import type { HostName, VmId } from "@trunkline/model";
 import { SlowCalls, unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
@@ -21,12 +22,12 @@ export class ProcessLife implements Caller {
   readonly #onDeath: (() => void)[] = [];
   isAlive = true;
 
-  constructor(name: string, hooks: FaultHooks, clock: Clock) {
+  constructor(name: string, hooks: FaultHooks, clock: Clock, errorMs: () => number = () => 0) {
     this.name = name;
     this.hooks = hooks;
     this.clock = {
       nowMs: () => clock.nowMs(),
-      timestamp: () => clock.timestamp(),
+      timestamp: () => (errorMs() === 0 ? clock.timestamp() : timestampAfter(clock.timestamp(), errorMs())),
       sleep: async (ms, signal) => {
         await this.whileAlive(clock.sleep(ms, signal));
       },

@@ -1,7 +1,7 @@
 import { hostName, vmId } from "@trunkline/model";
 import { expect, test } from "vitest";
 import { reachOf, withObservation } from "./observations.ts";
-import type { Observation } from "./observations.ts";
+import type { Observation, RecordedObservation } from "./observations.ts";
 
 type Seen = Partial<Observation>;
 
@@ -11,12 +11,13 @@ const lost: Seen = { state: "missing" };
 const ofCluster: Seen = { by: "cluster", peers: [h3] };
 
 /** By default, the packets of a VM on h1 have passed, one second after the observation before. */
-const cellOf = (...all: readonly Seen[]): readonly Observation[] =>
+const cellOf = (...all: readonly Seen[]): readonly RecordedObservation[] =>
   all
     .map((one, at): Observation => {
       const testedAt = new Date(at * 1_000).toISOString();
       return { network: "lan", host: h2, peers: [h1], by: "vm", state: "ok", message: "", testedAt, ...one };
     })
+    .map((one) => ({ ...one, order: Date.parse(one.testedAt) }))
     .reduce(withObservation, []);
 
 test.each<[string, Seen, Seen, string | undefined]>([

@@ -59,6 +59,11 @@ export interface Observation extends NetworkTest {
   readonly test?: KeptTest | undefined;
 }
 
+export interface RecordedObservation extends Observation {
+  /** Grows with the monotonic time of `testedAt`. Observations of an earlier controller come first. */
+  readonly order: number;
+}
+
 export interface KeptTest {
   /** The bridges, tags and cables of source and target, so that a result is not used after one of them has changed. */
   readonly setups: readonly [source: string, target: string];
@@ -80,7 +85,10 @@ export interface ReachQuestion {
 }
 
 /** @param cell the observations of one network at one host, in the order of their arrival. */
-export function reachOf(cell: readonly Observation[], question: ReachQuestion = {}): Observation | undefined {
+export function reachOf(
+  cell: readonly RecordedObservation[],
+  question: ReachQuestion = {},
+): RecordedObservation | undefined {
   const { vm, tag, bytes = 0, counts = () => true } = question;
   const from = question.from === cell[0]?.host ? undefined : question.from;
   const applying = cell.filter(
@@ -90,7 +98,7 @@ export function reachOf(cell: readonly Observation[], question: ReachQuestion = 
     (one) => one.state === "ok" && one.direction === undefined && (from === undefined || one.peers.includes(from)),
   );
   // Two hosts on the same side of a gap reach each other.
-  const isBeside = ({ peers, bytes: lostBytes = 0 }: Observation): boolean =>
+  const isBeside = ({ peers, bytes: lostBytes = 0 }: RecordedObservation): boolean =>
     from !== undefined &&
     peers.length > 0 &&
     !peers.includes(from) &&
@@ -103,27 +111,30 @@ export function reachOf(cell: readonly Observation[], question: ReachQuestion = 
 }
 
 /** A reading of the ports yields to frames that have passed since, because a description may be wrong. */
-export const lossesAmong = (cell: readonly Observation[]): readonly Observation[] =>
+export const lossesAmong = (cell: readonly RecordedObservation[]): readonly RecordedObservation[] =>
   cell.filter(
-    ({ state, by, testedAt }) =>
-      state === "missing" && (by !== "ports" || !cell.some((one) => one.state === "ok" && one.testedAt >= testedAt)),
+    ({ state, by, order }) =>
+      state === "missing" && (by !== "ports" || !cell.some((one) => one.state === "ok" && one.order >= order)),
   );
 
-export const newestOf = (observations: readonly Observation[]): Observation | undefined =>
-  observations.reduce<Observation | undefined>(
-    (newest, one) => (newest === undefined || one.testedAt >= newest.testedAt ? one : newest),
+export const newestOf = (observations: readonly RecordedObservation[]): RecordedObservation | undefined =>
+  observations.reduce<RecordedObservation | undefined>(
+    (newest, one) => (newest === undefined || one.order >= newest.order ? one : newest),
     undefined,
   );
 
 /** The worse and surer loss is named first. */
-const weightOf = ({ bytes, isCertain, by }: Observation): number =>
+const weightOf = ({ bytes, isCertain, by }: RecordedObservation): number =>
   (bytes === undefined ? 8 : 0) + (isCertain === true ? 4 : 0) + (by === "cluster" ? 2 : 0) + (by === "ports" ? 0 : 1);
 
-export function withObservation(cell: readonly Observation[], news: Observation): readonly Observation[] {
-  const isOutdated = (one: Observation): boolean =>
-    one.testedAt > news.testedAt ? covers(one, news) : one.by === "ports" && isSameKind(one, news);
+export function withObservation(
+  cell: readonly RecordedObservation[],
+  news: RecordedObservation,
+): readonly RecordedObservation[] {
+  const isOutdated = (one: RecordedObservation): boolean =>
+    one.order > news.order ? covers(one, news) : one.by === "ports" && isSameKind(one, news);
   if (cell.some(isOutdated)) return cell;
-  const replaced = cell.filter((one) => one.testedAt <= news.testedAt && covers(news, one));
+  const replaced = cell.filter((one) => one.order <= news.order && covers(news, one));
   const left = cell.filter((one) => !replaced.includes(one));
   // A reading without a fault shows no more than that.
   if (news.state !== "missing" && isReading(news)) return replaced.length === 0 ? cell : left;
@@ -134,10 +145,10 @@ export function withObservation(cell: readonly Observation[], news: Observation)
   return [...left, { ...news, isCertain, hasWorked }];
 }
 
-const isReading = ({ by, isOnlyForVm }: Observation): boolean =>
+const isReading = ({ by, isOnlyForVm }: RecordedObservation): boolean =>
   by === "host" || by === "ports" || isOnlyForVm === true;
 
-function covers(newer: Observation, older: Observation): boolean {
+function covers(newer: RecordedObservation, older: RecordedObservation): boolean {
   if (newer.tag !== older.tag) return false;
   if (isSameKind(newer, older)) return true;
   // Nothing describes these ports any more, for example because their switch was removed.
@@ -147,14 +158,14 @@ function covers(newer: Observation, older: Observation): boolean {
   return older.state === "ok" && isForAll && (newer.bytes ?? 0) <= (older.bytes ?? 0) && meet(newer, older);
 }
 
-function clears(arrival: Observation, older: Observation): boolean {
+function clears(arrival: RecordedObservation, older: RecordedObservation): boolean {
   if (arrival.by === "host") return older.by === "host" && (older.bytes ?? 0) <= (arrival.bytes ?? 0);
   if (arrival.by === "ports") return older.doPortsLack === true && older.bytes === undefined;
   if (older.by === "ports" || (arrival.bytes ?? 0) < (older.bytes ?? 0)) return false;
   if (older.check !== undefined)
     return arrival.by === "cluster" && propertiesOf(older.check.result.rule).cutsOff === true;
   if (arrival.isOnlyForVm === true) return older.vm === arrival.vm;
-  if (older.state === "unknown") return meet(arrival, older) && arrival.testedAt > older.testedAt;
+  if (older.state === "unknown") return meet(arrival, older) && arrival.order > older.order;
   if (arrival.direction !== undefined && arrival.direction !== older.direction) return false;
   // Only the test of a VM sends through each member.
   if (older.cables !== undefined)
@@ -162,11 +173,11 @@ function clears(arrival: Observation, older: Observation): boolean {
   return arrival.by === "cluster" || meet(arrival, older);
 }
 
-const meet = (one: Observation, other: Observation): boolean =>
+const meet = (one: RecordedObservation, other: RecordedObservation): boolean =>
   one.peers.length === 0 || other.peers.length === 0 || one.peers.some((peer) => other.peers.includes(peer));
 
 /** True if one is a repetition of the other. */
-const isSameKind = (one: Observation, other: Observation): boolean =>
+const isSameKind = (one: RecordedObservation, other: RecordedObservation): boolean =>
   one.state === other.state &&
   one.by === other.by &&
   one.bytes === other.bytes &&
@@ -177,5 +188,5 @@ const isSameKind = (one: Observation, other: Observation): boolean =>
   one.test?.setups.join() === other.test?.setups.join() &&
   checkKeyOf(one) === checkKeyOf(other);
 
-const checkKeyOf = ({ check }: Observation): string | undefined =>
+const checkKeyOf = ({ check }: RecordedObservation): string | undefined =>
   check && `${check.purpose} ${check.result.rule} ${check.result.subject}`;

@@ -19,7 +19,7 @@
  * - While the host is silent, the evacuation does not end, and nothing is requested.
  * - While automation is paused, no shutdown and no disk move is requested. Migrations wait in the queue.
  */
-import { isBlocked, holdsMemory } from "@trunkline/model";
+import { isBlocked, holdsMemory, calendar, isBefore } from "@trunkline/model";
 import type {
   BlockedVm,
   CheckResult,
@@ -31,6 +31,7 @@ import type {
   Snapshot,
   VmId,
   VmObservation,
+  Timeline,
 } from "@trunkline/model";
 import { longestFirst } from "../batch/order.ts";
 import type { Length } from "../batch/order.ts";
@@ -67,6 +68,8 @@ export interface EvacuationDiskMove {
 }
 
 export interface OtherWork {
+  /** Absent in plans without a controller. */
+  readonly timeline?: Timeline;
   /** Every unfinished disk move, and those that an entry names. */
   readonly diskMoves: readonly EvacuationDiskMove[];
   /** VMs that were shut down and moved, but cannot start, with the reason. */
@@ -153,7 +156,9 @@ export function nextEvacuationSteps(
     const obstacle = obstacles.get(entry.vm);
     if (obstacle === undefined) return before;
     const { why, options, passing } = obstacle;
-    const waits = passing !== undefined && Date.parse(snapshot.takenAt) - Date.parse(blockedSince) < limits.obstacleMs;
+    const waits =
+      passing !== undefined &&
+      (other.timeline ?? calendar).msBetween(blockedSince, snapshot.takenAt) < limits.obstacleMs;
     if (waits) return { ...entry, blockedSince, why: passing, target: null, state: "waiting" };
     return { ...entry, blockedSince, why, options, target: null, state: mayChange ? "waiting" : givenUp(entry) };
   });
@@ -208,6 +213,7 @@ class Observer {
   readonly #host: HostName;
   readonly #movesStopped: boolean;
   readonly #snapshot: Snapshot;
+  readonly #timeline: Timeline;
   readonly #vmsOnHost: ReadonlyMap<VmId, VmObservation>;
   readonly #byId: ReadonlyMap<MoveId, EvacuationMove>;
   readonly #current: ReadonlyMap<VmId, EvacuationMove>;
@@ -223,6 +229,7 @@ class Observer {
     this.#host = host;
     this.#movesStopped = movesStopped === true;
     this.#snapshot = snapshot;
+    this.#timeline = other.timeline ?? calendar;
     this.#vmsOnHost = new Map(snapshot.vms.filter((vm) => vm.host === host).map((vm) => [vm.id, vm]));
     this.#byId = new Map(moves.map((move) => [move.id, move]));
     const inOrder = moves.toSorted((left, right) => (left.id < right.id ? 1 : -1));
@@ -319,7 +326,7 @@ class Observer {
   #withoutLateShutdown(entry: EvacuatedVm): EvacuatedVm {
     const { takenAt } = this.#snapshot;
     if (!this.#isShuttingDown(entry)) return entry;
-    if (Date.parse(takenAt) - Date.parse(entry.shutDownAt ?? takenAt) < limits.guestShutdownMs) return entry;
+    if (this.#timeline.msBetween(entry.shutDownAt ?? takenAt, takenAt) < limits.guestShutdownMs) return entry;
     const why = `its guest did not shut down within ${limits.guestShutdownMs / 60_000} minutes`;
     const { shutDownAt: _, ...rest } = entry;
     return { ...rest, state: "stuck", target: null, why };
@@ -382,7 +389,9 @@ class Observer {
 
   #isOutdated(entry: EvacuatedVm, vm: VmObservation): boolean {
     const end = entry.move === null ? undefined : this.#byId.get(entry.move)?.end;
-    return entry.state === "moved" && end !== undefined && end !== null && vm.observedAt <= end.at;
+    return (
+      entry.state === "moved" && end !== undefined && end !== null && !isBefore(this.#timeline, end.at, vm.observedAt)
+    );
   }
 
   #left(entry: EvacuatedVm): EvacuatedVm {

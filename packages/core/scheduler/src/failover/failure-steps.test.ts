@@ -1,4 +1,4 @@
-import { hostName } from "@trunkline/model";
+import { hostName, calendar } from "@trunkline/model";
 import type { HostFailure } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
@@ -13,6 +13,7 @@ const redfish: PowerControl = { method: "redfish", can: ["tell", "cut", "wake"] 
 const known = { host: hostName("h1"), vms: [vmNumber(1)], isPowerTrusted: true };
 
 const defaultStatus: Omit<FailureStatus, "at"> = {
+  timeline: calendar,
   automation: "automatic",
   answers: false,
   hasRestarted: false,

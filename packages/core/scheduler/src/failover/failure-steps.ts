@@ -24,13 +24,13 @@ import type {
   OffProof,
   PowerMethod,
   PowerOrder,
+  Moment,
 } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { LeaseVerdict } from "./judge-lease.ts";
 import type { PowerControl } from "../power/steps.ts";
 
-export interface FailureStatus {
-  readonly at: string;
+export interface FailureStatus extends Moment {
   readonly automation: FailoverAutomation;
   readonly answers: boolean;
   /** The host answers but runs none of its former VMs: it was off, and the controller starts them instead. */
@@ -136,7 +136,7 @@ export const isProvenOff = (failure: HostFailure | undefined): boolean =>
 
 function whileInDoubt(before: HostFailure, status: FailureStatus): FailureStep {
   if (status.answers) return recover(before, status);
-  const silentMs = msBetween(before.silentSince, status.at);
+  const silentMs = status.timeline.msBetween(before.silentSince, status.at);
   if (silentMs < limits.hostSilenceMs) return noAction(before);
   const failure = withPowerReading(before, status);
   const proof = proofOf(failure, status);
@@ -177,7 +177,7 @@ function whyNotCut(failure: HostFailure, status: FailureStatus): string | null {
 
 /** Conditions of both a power cut and a reset. */
 function whyLeftRunning({ turnedOnAt }: HostFailure, status: FailureStatus): string | null {
-  if (turnedOnAt !== null && msBetween(turnedOnAt, status.at) < limits.bootMs)
+  if (turnedOnAt !== null && status.timeline.waitedMs(turnedOnAt, status.at) < limits.bootMs)
     return "it was turned on recently and may still be booting";
   return fencingObstacle(status);
 }
@@ -201,7 +201,8 @@ function withoutPowerControl(failure: HostFailure, status: FailureStatus, why: s
   const { reset } = status.lease;
   const unproven = (text: string): FailureStep => noAction(inPhase(failure, "unproven", status, text));
   if (reset === undefined || status.automation !== "automatic") return unproven(why);
-  if (isResetRequested(failure)) return unproven(`${why}; the request to reset it through the storage had no effect`);
+  if (isResetRequested(failure, status))
+    return unproven(`${why}; the request to reset it through the storage had no effect`);
   if (typeof reset === "string") return unproven(`${why}; it cannot be reset through the storage: ${reset}`);
   const obstacle = whyLeftRunning(failure, status);
   if (obstacle !== null) return unproven(why === obstacle ? why : `${why}; it is not reset: ${obstacle}`);
@@ -221,19 +222,19 @@ function whileResetting(failure: HostFailure, status: FailureStatus): FailureSte
 }
 
 /** A controller that has restarted repeats the request, because its predecessor may not have sent it. */
-const isResetRequested = ({ reset, silentSince }: HostFailure): boolean =>
-  reset !== undefined && msBetween(silentSince, reset.at) >= 0;
+const isResetRequested = ({ reset, silentSince }: HostFailure, { timeline }: FailureStatus): boolean =>
+  reset !== undefined && timeline.msBetween(silentSince, reset.at) >= 0;
 
-const mayStillReset = ({ reset }: HostFailure, { at }: FailureStatus, times = 1): boolean =>
-  reset !== undefined && msBetween(reset.at, at) < times * reset.withinS * 1_000;
+const mayStillReset = ({ reset }: HostFailure, { at, timeline }: FailureStatus, times = 1): boolean =>
+  reset !== undefined && timeline.waitedMs(reset.at, at) < times * reset.withinS * 1_000;
 
 const resetsUntilProof = 2.2;
 
 function whileFencing(before: HostFailure, status: FailureStatus): FailureStep {
   const failure = withPowerReading(before, status);
-  if (isResetRequested(failure)) return whileResetting(failure, status);
+  if (isResetRequested(failure, status)) return whileResetting(failure, status);
   const last = failure.orders.at(-1);
-  const waitedMs = last === undefined ? Infinity : msBetween(last.at, status.at);
+  const waitedMs = last === undefined ? Infinity : status.timeline.msBetween(last.at, status.at);
   if (status.answers) {
     // An accepted order may take effect late.
     const isHarmless =
@@ -303,12 +304,12 @@ const signsOf = ({ signs, lease }: FailureStatus): readonly string[] =>
   lease.state === "renewed" ? [...signs, lease.why ?? "it renews its lease"] : signs;
 
 /** One contradiction is no reason for distrust, because the host may have lost its power between the two readings. */
-function withTrust(failure: HostFailure, { power, signs, at }: FailureStatus): HostFailure {
+function withTrust(failure: HostFailure, { power, signs, at, timeline }: FailureStatus): HostFailure {
   if (!failure.isPowerTrusted) return failure;
   const { contradictedSince, ...rest } = failure;
   if (power !== "off" || signs.length === 0) return contradictedSince === undefined ? failure : rest;
   if (contradictedSince === undefined) return { ...failure, contradictedSince: at };
-  return { ...failure, isPowerTrusted: msBetween(contradictedSince, at) < limits.offConfirmationMs };
+  return { ...failure, isPowerTrusted: timeline.msBetween(contradictedSince, at) < limits.offConfirmationMs };
 }
 
 function withPowerReading(before: HostFailure, status: FailureStatus): HostFailure {
@@ -328,7 +329,7 @@ const isSeenOff = ({ seenOffSince, isPowerTrusted }: HostFailure, status: Failur
   !status.answers &&
   seenOffSince !== null &&
   isPowerTrusted &&
-  msBetween(seenOffSince, status.at) >= limits.offConfirmationMs;
+  status.timeline.msBetween(seenOffSince, status.at) >= limits.offConfirmationMs;
 
 function proofOf(failure: HostFailure, status: FailureStatus): OffProof | null {
   const { powerWhy, lease, signs, answers, at } = status;
@@ -381,4 +382,3 @@ const waitingText = ({ controls, lease, powerWhy }: FailureStatus): string =>
   controls.length === 0 ? (lease.why ?? powerWhy) : powerWhy;
 const noPowerControl = ({ lease: { why } }: FailureStatus): string =>
   `no configured power control can cut its power${why === null ? "" : `; ${why}`}`;
-const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);

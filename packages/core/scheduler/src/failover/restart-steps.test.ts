@@ -1,4 +1,4 @@
-import { hostName } from "@trunkline/model";
+import { hostName, calendar } from "@trunkline/model";
 import type { VmRestart } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
@@ -10,6 +10,7 @@ const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];
 const begun = beginRestart({ vm: vmNumber(1), name: "vm1", memoryMiB: 512, from: h1 }, at(0));
 
 const defaultStatus: Omit<RestartStatus, "at"> = {
+  timeline: calendar,
   automation: "automatic",
   home: "off",
   runsOn: null,

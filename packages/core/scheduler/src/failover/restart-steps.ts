@@ -13,12 +13,11 @@
  * - A VM that is starting up does not run yet, but prevents other starts.
  * - Another target is tried only after the previous target has reported that it does not run the VM, or is proven off.
  */
-import { commandLine, powerTimeoutMs } from "@trunkline/model";
-import type { FailoverAutomation, HostName, RestartPhase, RestartTry, VmRestart } from "@trunkline/model";
+import { commandLine, powerTimeoutMs, timestampAfter } from "@trunkline/model";
+import type { FailoverAutomation, HostName, RestartPhase, RestartTry, VmRestart, Moment } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
-export interface RestartStatus {
-  readonly at: string;
+export interface RestartStatus extends Moment {
   readonly automation: FailoverAutomation;
   /**
    * State of the failed host. `off`: proven. `answers`: it answers and does not run the VM. `removed`: it is not in the
@@ -133,7 +132,7 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   if (home === "off" && typeof status.awaitsHome === "string") return rest(lost(restart, at, status.awaitsHome));
   if (restart.afterCrash === true && home === "answers" && restart.tries.length >= limits.startsAfterCrash)
     return rest(givenUp(restart, at));
-  if (restart.notBefore !== null && at < restart.notBefore) return rest(restart);
+  if (isPausing(restart, status)) return rest(restart);
   if (spentHosts(restart).length >= limits.startHosts) return rest(givenUp(restart, at));
   if (status.startsAfter.length > 0) return rest(lost(restart, at, `it starts after ${status.startsAfter.join(", ")}`));
   if (place === null) return rest(lost(restart, at, status.placeWhy));
@@ -169,8 +168,8 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
   const earlier = restart.tries.length < recordedTries ? restart.tries : restart.tries.toSpliced(1, 1);
   const tries = [...earlier, { host: target, at, ...failure, ...(isSlow ? { isSlow } : {}) }];
   const tried = { ...restart, tries, oldCopies: withHost(restart.oldCopies, target), target: null };
-  const notBefore = new Date(Date.parse(at) + pauseMs(tried)).toISOString();
-  if (isLockedTooLong(tried, at)) return rest(givenUp(tried, at));
+  const notBefore = timestampAfter(at, pauseMs(tried));
+  if (isLockedTooLong(tried, status)) return rest(givenUp(tried, at));
   return rest({ ...lost(tried, at, failure.why), notBefore });
 }
 
@@ -216,9 +215,17 @@ const pauseMs = ({ tries }: VmRestart): number => {
   return limits.startPausesMs[failures - 1] ?? limits.startPausesMs.at(-1) ?? 0;
 };
 
-function isLockedTooLong({ tries }: VmRestart, at: string): boolean {
+/** An end beyond the longest pause is from a controller with another time of day. */
+function isPausing({ notBefore }: VmRestart, { at, timeline }: Moment): boolean {
+  const leftMs = notBefore === null ? 0 : timeline.msUntil(notBefore, at);
+  return leftMs > 0 && leftMs <= Math.max(limits.lockRetryMs, ...limits.startPausesMs);
+}
+
+function isLockedTooLong({ tries }: VmRestart, { at, timeline }: Moment): boolean {
   const first = tries.find(({ isLocked }) => isLocked);
-  return tries.at(-1)?.isLocked === true && first !== undefined && msBetween(first.at, at) >= limits.lockTimeoutMs;
+  return (
+    tries.at(-1)?.isLocked === true && first !== undefined && timeline.waitedMs(first.at, at) >= limits.lockTimeoutMs
+  );
 }
 
 const withHost = (hosts: readonly HostName[], host: HostName): readonly HostName[] =>
@@ -232,4 +239,3 @@ const inPhase = (restart: VmRestart, phase: RestartPhase, at: string, why: strin
 });
 const lost = (restart: VmRestart, at: string, why: string): VmRestart => inPhase(restart, "lost", at, why);
 const rest = (restart: VmRestart): RestartStep => ({ restart, starts: false });
-const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);

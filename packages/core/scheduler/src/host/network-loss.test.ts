@@ -1,4 +1,4 @@
-import { hostName } from "@trunkline/model";
+import { hostName, calendar } from "@trunkline/model";
 import type { NetworkLoss } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { isLasting, nextNetworkLoss, whyNotEmptied } from "./network-loss.ts";
@@ -6,14 +6,17 @@ import type { BridgeLinks } from "./network-loss.ts";
 
 const host = hostName("kvm1");
 const at = (second: number): string => new Date(1_800_000_000_000 + second * 1_000).toISOString();
+const moment = (second: number) => ({ at: at(second), timeline: calendar });
 const bridge = (name: string, hasLink: boolean, hasVms = true): BridgeLinks => ({ name, hasLink, hasVms });
 
 function play(readings: readonly (readonly [second: number, ...bridges: BridgeLinks[]])[]): readonly string[] {
   let loss: NetworkLoss | undefined;
   return readings.map(([second, ...bridges]) => {
-    loss = nextNetworkLoss(loss, { host, bridges }, at(second));
+    loss = nextNetworkLoss(loss, { host, bridges }, moment(second));
     if (loss === undefined) return "works";
-    return loss.worksSince === null ? `${loss.bridges.join()} ${isLasting(loss, at(second)) ? "lost" : "?"}` : "back";
+    return loss.worksSince === null
+      ? `${loss.bridges.join()} ${isLasting(loss, moment(second)) ? "lost" : "?"}`
+      : "back";
   });
 }
 

@@ -1,5 +1,5 @@
 /** Decides when the VMs of a host have lost their network, and when it works again. Pure. */
-import type { HostName, NetworkLoss } from "@trunkline/model";
+import type { HostName, NetworkLoss, Moment } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export interface BridgeLinks {
@@ -17,19 +17,20 @@ export interface CutOffHost extends NetworkLoss {
 export function nextNetworkLoss(
   before: NetworkLoss | undefined,
   { host, bridges }: { readonly host: HostName; readonly bridges: readonly BridgeLinks[] },
-  at: string,
+  { at, timeline }: Moment,
 ): NetworkLoss | undefined {
   // An unused bridge often has no cable. One that has lost its VMs because of the failure still counts.
   const lost = bridges
     .filter(({ name, hasLink, hasVms }) => !hasLink && (hasVms || before?.bridges.includes(name) === true))
     .map(({ name }) => name);
   if (lost.length > 0) return { host, bridges: lost, since: before?.since ?? at, worksSince: null };
-  if (before === undefined || !isLasting(before, before.worksSince ?? at)) return undefined;
+  if (before === undefined || !isLasting(before, { at: before.worksSince ?? at, timeline })) return undefined;
   const worksSince = before.worksSince ?? at;
-  return msBetween(worksSince, at) >= limits.networkReturnMs ? undefined : { ...before, worksSince };
+  return timeline.msBetween(worksSince, at) >= limits.networkReturnMs ? undefined : { ...before, worksSince };
 }
 
-export const isLasting = ({ since }: NetworkLoss, at: string): boolean => msBetween(since, at) >= limits.networkLossMs;
+export const isLasting = ({ since }: NetworkLoss, { at, timeline }: Moment): boolean =>
+  timeline.msBetween(since, at) >= limits.networkLossMs;
 
 /** @returns why the host keeps its VMs; null: they leave. */
 export function whyNotEmptied(
@@ -42,5 +43,3 @@ export function whyNotEmptied(
   const lost = losses.filter(({ worksSince }) => worksSince === null).length;
   return lost * 2 > hostCount ? "most hosts have lost their VM network, so a switch has probably failed" : null;
 }
-
-const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);

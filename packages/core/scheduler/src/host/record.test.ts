@@ -1,7 +1,7 @@
 /** Properties of a host's holds. While a host has a hold, it accepts no VMs. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { holdKinds, holdOwners, hostName } from "@trunkline/model";
+import { holdKinds, holdOwners, hostName, calendar } from "@trunkline/model";
 import type { FailurePhase, HostHold, HostObservation, HostRecord, StandbyPhase } from "@trunkline/model";
 import { at, host as observed } from "../evacuation/snapshot.fixture.ts";
 import { beginFailure } from "../failover/failure-steps.ts";
@@ -10,6 +10,7 @@ import { refuseHeld, whyHeld, whyUnavailable } from "./availability.ts";
 import { hostStateOf, withHold, withoutHold } from "./record.ts";
 import { enterMaintenance, recordEvents, withEvacuation, withPart } from "./step.ts";
 
+const moment = (second: number) => ({ at: at(second), timeline: calendar });
 const host = hostName("h1");
 const empty: HostRecord = { host, holds: [] };
 const hold = (by: HostHold["by"], kind: HostHold["kind"], change: Partial<HostHold> = {}): HostHold => ({
@@ -27,7 +28,7 @@ const someHolds = fc.uniqueArray(someHold, { selector: ({ by, kind }) => `${by} 
 const withAll = (holds: readonly HostHold[]): HostRecord => holds.reduce(withHold, empty);
 const inState = (record: HostRecord, second = 0): HostObservation => ({
   ...observed("h1", 8_192),
-  ...hostStateOf(record, at(second)),
+  ...hostStateOf(record, moment(second)),
 });
 const standby = (phase: StandbyPhase) => ({ ...neverSlept(host, at(0)), phase });
 const failure = (phase: FailurePhase) => ({
@@ -101,7 +102,7 @@ describe("maintenance", () => {
     const both = enterMaintenance(sleeping, "dpm", at(2));
     expect(both.standby).toMatchObject({ phase: "asleep", staysInMaintenance: true });
     const awake = withPart(both, "standby", standby("awake"));
-    expect(hostStateOf(awake, at(3))).toMatchObject({ maintenance: "entering", holds: [{ by: "operator" }] });
+    expect(hostStateOf(awake, moment(3))).toMatchObject({ maintenance: "entering", holds: [{ by: "operator" }] });
     expect(withoutHold(awake, "operator", "maintenance")).toMatchObject({ holds: [], evacuation: undefined });
   });
 
@@ -147,7 +148,7 @@ describe("the reason why a host accepts no VMs", () => {
   it("is the silence of the host, if the host is silent and has holds", () => {
     const silent = {
       ...observed("h1", 8_192, { reach: "unreachable" }),
-      ...hostStateOf(withAll([hold("operator", "maintenance")]), at(0)),
+      ...hostStateOf(withAll([hold("operator", "maintenance")]), moment(0)),
     };
     expect(whyUnavailable(silent)?.rule).toBe("target-reachable");
     expect(whyUnavailable(observed("h1", 8_192))).toBeUndefined();

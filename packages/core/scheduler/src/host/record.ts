@@ -9,6 +9,7 @@ import type {
   NetworkLoss,
   Quarantine,
   StandbyPhase,
+  Moment,
 } from "@trunkline/model";
 
 export type HostState = Required<Pick<HostObservation, "maintenance" | "holds">> &
@@ -30,8 +31,8 @@ export function withoutHold(record: HostRecord, by: HostHold["by"], kind: HostHo
   return { ...record, holds, evacuation: isEmptied ? record.evacuation : undefined };
 }
 
-export function hostStateOf({ host, holds, evacuation, standby }: HostRecord, at: string): HostState {
-  const current = holds.filter(({ until }) => until === null || at < until);
+export function hostStateOf({ host, holds, evacuation, standby }: HostRecord, { at, timeline }: Moment): HostState {
+  const current = holds.filter(({ until }) => until === null || timeline.msUntil(until, at) > 0);
   return {
     maintenance: evacuation === undefined ? "no" : evacuation.state === "done" ? "in" : "entering",
     quarantine: quarantineIn(host, current),

@@ -21,7 +21,7 @@ import {
   withHold,
   withoutHold,
 } from "./record.ts";
-import { failoverTaskId, endsMaintenance } from "@trunkline/model";
+import { failoverTaskId, endsMaintenance, calendar } from "@trunkline/model";
 
 export type RecordPart =
   | "evacuation"
@@ -142,8 +142,10 @@ export function recordEvents(before: HostRecord, after: HostRecord, at: string, 
   if (standby !== undefined && standby.phase !== (before.standby?.phase ?? "awake"))
     events.push({ kind: "standby", host, phase: standby.phase, why: standby.why });
   if (evacuation !== undefined && evacuation !== before.evacuation) events.push({ kind: "evacuation", evacuation });
-  const { maintenance } = hostStateOf(after, at);
-  if (maintenance !== hostStateOf(before, at).maintenance)
+  // Only a quarantine ends with time.
+  const now = { at, timeline: calendar };
+  const { maintenance } = hostStateOf(after, now);
+  if (maintenance !== hostStateOf(before, now).maintenance)
     events.push({
       kind: "maintenance",
       host,

@@ -9,6 +9,7 @@
  * - Only hosts that woke successfully the last time are put to sleep.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
+import { calendar } from "@trunkline/model";
 import type {
   FleetFigures,
   HeldHost,
@@ -19,6 +20,8 @@ import type {
   Snapshot,
   StandbyReason,
   StandbyPhase,
+  Moment,
+  Timeline,
 } from "@trunkline/model";
 import { clusterOf } from "../balance/cluster.ts";
 import type { BalanceCluster, ClusterInput } from "../balance/cluster.ts";
@@ -40,6 +43,8 @@ import { minGainByThreshold } from "../balance/rounds.ts";
 export interface PowerInput extends ClusterInput {
   readonly settings: PowerSettings;
   readonly outlook: Outlook;
+  /** Absent in plans without a controller. */
+  readonly timeline?: Timeline;
   readonly hosts: ReadonlyMap<HostName, PoweredHost>;
   /** Reason to keep all hosts awake, such as the schedule; null: none. */
   readonly allAwake: string | null;
@@ -70,7 +75,7 @@ class Planner {
   readonly #cluster: BalanceCluster;
   readonly #fleet: Fleet;
   readonly #restarts: RestartRoom;
-  readonly #nowMs: number;
+  readonly #now: Moment;
   readonly #actions: PowerAction[] = [];
   readonly #held = new Map<HostName, StandbyReason>();
   /** Hosts with VMs of another management system, running or not, and the reason to keep them awake. */
@@ -78,13 +83,17 @@ class Planner {
 
   constructor(input: PowerInput) {
     this.#input = input;
-    this.#nowMs = Date.parse(input.snapshot.takenAt);
+    this.#now = { at: input.snapshot.takenAt, timeline: input.timeline ?? calendar };
     this.#managed = managedHosts(input.snapshot);
     const hosts = input.snapshot.hosts.map((host) => this.#asIfAwake(host));
     this.#cluster = withGroups(clusterOf({ ...input, snapshot: { ...input.snapshot, hosts } }), new Map());
     this.#restarts = new RestartRoom(input.snapshot, input.arrivals, input.settings.failoverHosts);
     const awake = this.#cluster.hosts.map(({ name, closed }) => closed === null && this.#phaseOf(name) === "awake");
     this.#fleet = new Fleet(this.#cluster.hosts, awake, input.settings);
+  }
+
+  #ageMs(since = longAgo): number {
+    return this.#now.timeline.msBetween(since, this.#now.at);
   }
 
   whyNotWithout(name: HostName): string | null {
@@ -136,7 +145,7 @@ class Planner {
     const trial = this.#whatIf(outlook.soonThreads);
     // Waking hosts count as awake, so that no other host is woken for the same demand.
     for (const [host, { name }] of this.#cluster.hosts.entries()) {
-      if (!isExpectedAwake(this.#input.hosts.get(name), this.#nowMs)) continue;
+      if (!isExpectedAwake(this.#input.hosts.get(name), this.#now)) continue;
       this.#fleet.set(host, true);
       trial.fill(host);
       this.#restarts.wake(name);
@@ -239,7 +248,7 @@ class Planner {
           kind: "under-way",
           message: `${host} is being woken; no other host enters standby until it is ready`,
         };
-      const wokeMs = this.#nowMs - Date.parse(standby?.lastExit?.at ?? longAgo);
+      const wokeMs = this.#ageMs(standby?.lastExit?.at);
       if (standby?.lastExit?.outcome !== "succeeded" || wokeMs >= settings.sleepWindowMs) continue;
       const minutes = [wokeMs, settings.sleepWindowMs].map((ms) => Math.round(ms / 60_000));
       return {
@@ -288,7 +297,7 @@ class Planner {
   #whyNeverSleeps(name: HostName, host: number, busyRatio: number, allAwake: string | null): StandbyReason | undefined {
     const { settings } = this.#input;
     if (allAwake !== null) return { kind: "schedule", message: allAwake };
-    const hostReason = whyAwake(this.#input.hosts.get(name), settings, this.#nowMs);
+    const hostReason = whyAwake(this.#input.hosts.get(name), settings, this.#now);
     if (hostReason !== undefined) return hostReason;
     const managed = this.#managed.get(name);
     if (managed !== undefined) return { kind: "evacuation", message: managed };
@@ -360,8 +369,7 @@ class Planner {
     const manual = (host: number): number =>
       Number(this.#input.hosts.get(this.#nameOf(host))?.automation !== "automatic");
     const slept = (host: number): number => this.#input.hosts.get(this.#nameOf(host))?.standby?.slept.length ?? 0;
-    const sinceMs = (host: number): number =>
-      Date.parse(this.#input.hosts.get(this.#nameOf(host))?.standby?.since ?? longAgo);
+    const sinceMs = (host: number): number => -this.#ageMs(this.#input.hosts.get(this.#nameOf(host))?.standby?.since);
     const threadsPerWatt = (host: number): number =>
       (this.#cluster.hosts[host]?.threads ?? 0) / Math.max(1, this.#poweredAt(host).figures.peakWatts);
     return (
@@ -389,7 +397,7 @@ class Planner {
     const powered = this.#input.hosts.get(host.name);
     const standby = powered?.standby;
     if (host.figures === null || standby === undefined) return host;
-    if (standby.phase !== "asleep" && !isExpectedAwake(powered, this.#nowMs)) return host;
+    if (standby.phase !== "asleep" && !isExpectedAwake(powered, this.#now)) return host;
     return standby.staysInMaintenance ? { ...asIfAwake(host), maintenance: host.maintenance } : asIfAwake(host);
   }
 }

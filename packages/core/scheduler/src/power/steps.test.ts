@@ -1,4 +1,4 @@
-import { hostName } from "@trunkline/model";
+import { hostName, calendar } from "@trunkline/model";
 import type { HostStandby } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { at } from "../evacuation/snapshot.fixture.ts";
@@ -10,6 +10,7 @@ const lan: PowerControl = { method: "wake-on-lan", can: ["wake"] };
 
 const status = (second: number, change: Partial<StandbyStatus> = {}): StandbyStatus => ({
   at: at(second),
+  timeline: calendar,
   evacuation: "none",
   running: null,
   power: "unknown",

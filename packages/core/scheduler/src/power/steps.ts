@@ -26,12 +26,12 @@ import type {
   PowerMethod,
   PowerOrder,
   StandbyExit,
+  Moment,
 } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { whyServing } from "./what-host-serves.ts";
 
-export interface StandbyStatus {
-  readonly at: string;
+export interface StandbyStatus extends Moment {
   readonly evacuation: "none" | "running" | "stuck" | "done";
   readonly stuckWhy?: string;
   /** VMs with memory on the host, as its libvirt reports; null: no answer. */
@@ -162,7 +162,10 @@ function whileEmptying(standby: HostStandby, status: StandbyStatus): StandbyStep
 function whileTurningOff(standby: HostStandby, status: StandbyStatus): StandbyStep {
   const { running, controls } = status;
   if (isSeenOff(standby, status)) {
-    const slept = [...standby.slept.filter((at) => msBetween(at, status.at) < limits.sleepRecordMs), status.at];
+    const slept = [
+      ...standby.slept.filter((at) => status.timeline.msBetween(at, status.at) < limits.sleepRecordMs),
+      status.at,
+    ];
     return noAction({ ...inPhase(standby, "asleep", status), slept });
   }
   // A silent host may be shutting down, or run a VM that was started by hand. It gets no further order.
@@ -178,7 +181,7 @@ function whileTurningOff(standby: HostStandby, status: StandbyStatus): StandbySt
     last !== undefined &&
     status.refusal === null &&
     status.hasOrdered &&
-    msBetween(last.at, status.at) < limits.shutdownMs
+    status.timeline.msBetween(last.at, status.at) < limits.shutdownMs
   )
     return noAction(standby);
   const updated = { ...standby, orders };
@@ -224,7 +227,7 @@ function whileWaking(standby: HostStandby, status: StandbyStatus): StandbyStep {
     const same = wakeControls.find(({ method }) => method === last.method);
     if (same !== undefined) return wake({ ...updated, orders: orders.slice(0, -1) }, same, status);
   }
-  if (refusal === null && msBetween(last.at, status.at) < wakeMs * lateFactor) return noAction(standby);
+  if (refusal === null && status.timeline.msBetween(last.at, status.at) < wakeMs * lateFactor) return noAction(standby);
   const why = refusal?.why ?? `its libvirt did not answer within ${Math.round((wakeMs * lateFactor) / 1_000)} s`;
   if (orders.length > 1 || first === undefined) return lost(updated, status, why);
   return wake({ ...updated, why }, wakeControls.find(({ method }) => method !== last.method) ?? first, status);
@@ -239,16 +242,17 @@ function whileChecking(standby: HostStandby, status: StandbyStatus): StandbyStep
     const lastExit = standby.asked === null ? standby.lastExit : exitOf(standby, status, "succeeded", null);
     return release({ ...inPhase(standby, "awake", status), asked: null, lastExit });
   }
-  const isLate = msBetween(standby.since, status.at) >= limits.networkRecoveryMs && standby.why === null;
+  const isLate =
+    status.timeline.msBetween(standby.since, status.at) >= limits.networkRecoveryMs && standby.why === null;
   if (!isLate) return { standby, action: { kind: "look-at-network" } };
   return noAction({ ...standby, why: network, lastExit: exitOf(standby, status, "failed", network) });
 }
 
 /** Uses the reported power state. If no power control can read it, the host counts as off after a long silence. */
-function isSeenOff({ since }: HostStandby, { running, power, controls, at }: StandbyStatus): boolean {
+function isSeenOff({ since }: HostStandby, { running, power, controls, at, timeline }: StandbyStatus): boolean {
   if (running !== null) return false;
   if (controls.some(({ can }) => can.includes("tell"))) return power === "off";
-  return msBetween(since, at) >= limits.assumedOffMs;
+  return timeline.waitedMs(since, at) >= limits.assumedOffMs;
 }
 
 const turnsOff = ({ can }: PowerControl): boolean => can.includes("shut-down") || can.includes("cut");
@@ -308,18 +312,22 @@ const inPhase = (standby: HostStandby, phase: HostStandby["phase"], { at }: Stan
   orders: [],
 });
 
-const withTimeoutReason = (standby: HostStandby, { at }: StandbyStatus, why: string): HostStandby =>
-  msBetween(standby.since, at) < limits.shutdownMs ? standby : { ...standby, why };
+const withTimeoutReason = (standby: HostStandby, { at, timeline }: StandbyStatus, why: string): HostStandby =>
+  timeline.msBetween(standby.since, at) < limits.shutdownMs ? standby : { ...standby, why };
 
 function exitOf(
   { asked, since, orders }: HostStandby,
-  { at }: StandbyStatus,
+  { at, timeline }: StandbyStatus,
   outcome: StandbyExit["outcome"],
   why: string | null,
 ): StandbyExit {
-  return { outcome, at, tookMs: msBetween(asked?.at ?? since, at), method: orders.at(-1)?.method ?? null, why };
+  return {
+    outcome,
+    at,
+    tookMs: timeline.msBetween(asked?.at ?? since, at),
+    method: orders.at(-1)?.method ?? null,
+    why,
+  };
 }
-
-const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);
 
 const lateFactor = 3;

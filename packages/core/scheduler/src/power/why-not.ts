@@ -1,6 +1,6 @@
 /** Reasons that keep a single host awake or asleep, whatever the cluster needs. */
 import { commandLine } from "@trunkline/model";
-import type { StandbyReason } from "@trunkline/model";
+import type { StandbyReason, Moment } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { whyServing } from "./what-host-serves.ts";
 import type { PoweredHost, PowerSettings } from "./settings.ts";
@@ -8,7 +8,7 @@ import type { PoweredHost, PowerSettings } from "./settings.ts";
 export function whyAwake(
   powered: PoweredHost | undefined,
   settings: PowerSettings,
-  nowMs: number,
+  now: Moment,
 ): StandbyReason | undefined {
   if (powered === undefined || !powered.hasPowerControl)
     return { kind: "no-way", message: "the inventory has no power control that can turn it off and wake it" };
@@ -26,7 +26,7 @@ export function whyAwake(
     };
   if (exit.outcome === "failed")
     return { kind: "failed-wake", message: `it did not wake at ${exit.at}: ${exit.why ?? "for an unknown reason"}` };
-  const today = (standby?.slept ?? []).filter((at) => nowMs - Date.parse(at) < limits.sleepRecordMs).length;
+  const today = (standby?.slept ?? []).filter((at) => now.timeline.msBetween(at, now.at) < limits.sleepRecordMs).length;
   if (today < settings.sleepsPerDay) return undefined;
   return { kind: "wear", message: `it entered standby ${today} times within a day, which is the maximum` };
 }

@@ -1,4 +1,5 @@
-import type { AlarmRecord, HostName, Snapshot, UpdateRun } from "@trunkline/model";
+import { isBefore, timestampAfter } from "@trunkline/model";
+import type { AlarmRecord, HostName, Snapshot, UpdateRun, Timeline } from "@trunkline/model";
 import { isWithinHours } from "../power/hours.ts";
 import { assumedHostMs } from "./duration.ts";
 
@@ -11,6 +12,7 @@ export interface HoldBackInput {
   readonly run: Pick<UpdateRun, "requestedAt" | "hosts">;
   readonly alarms: readonly AlarmRecord[];
   readonly snapshot: Snapshot;
+  readonly timeline: Timeline;
   readonly failures: readonly HostName[];
   readonly isOffByOrder: (host: HostName) => boolean;
   readonly unsettled: readonly string[];
@@ -24,6 +26,7 @@ export function whyNoNextHost({
   run,
   alarms,
   snapshot,
+  timeline,
   failures,
   isOffByOrder,
   unsettled,
@@ -32,8 +35,7 @@ export function whyNoNextHost({
 }: HoldBackInput): string | null {
   const { automation, hosts } = snapshot;
   if (automation.paused) return `automation is paused by ${automation.by}: ${automation.reason}`;
-  const isOpenIn = (ms: number): boolean =>
-    isWithinHours(hours, timeZone, new Date(Date.parse(snapshot.takenAt) + ms).toISOString());
+  const isOpenIn = (ms: number): boolean => isWithinHours(hours, timeZone, timestampAfter(snapshot.takenAt, ms));
   const window = updateWindowText(hours, timeZone);
   if (!isOpenIn(0)) return window;
   if (!isOpenIn(hostMs(run)) && isOpenIn(-limits.windowStartMs)) return `${window}, and it would not be ready in time`;
@@ -48,7 +50,7 @@ export function whyNoNextHost({
       alarm.severity === "critical" &&
       alarm.acknowledged === undefined &&
       endedAt === null &&
-      Date.parse(raisedAt) > Date.parse(run.requestedAt),
+      isBefore(timeline, run.requestedAt, raisedAt),
   );
   return raised === undefined ? null : `a new critical alarm is not acknowledged: ${raised.alarm.title}`;
 }

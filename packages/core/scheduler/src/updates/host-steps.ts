@@ -28,6 +28,7 @@ import type {
   UpdateRun,
   UpdatedHost,
   VmId,
+  Moment,
 } from "@trunkline/model";
 import { healthProblems, healthRemarks } from "./compare.ts";
 
@@ -37,8 +38,7 @@ export interface UpdateSettings {
   readonly checkMs: number;
 }
 
-export interface UpdateStatus {
-  readonly at: string;
+export interface UpdateStatus extends Moment {
   /** Waiting updates and the state of the host, or why they could not be read. null: not read in this step. */
   readonly preparation: Preparation | string | null;
   readonly standby: StandbyPhase;
@@ -159,21 +159,29 @@ export const waitingHost = (host: UpdatedHost["host"], at: string): UpdatedHost 
   tookMs: {},
 });
 
-export function inUpdatePhase(host: UpdatedHost, phase: UpdatedHost["phase"], at: string): UpdatedHost {
-  const tookMs = (host.tookMs[host.phase] ?? 0) + msBetween(host.since, at);
-  return { ...host, phase, since: at, why: null, healthySince: null, tookMs: { ...host.tookMs, [host.phase]: tookMs } };
+export function inUpdatePhase(host: UpdatedHost, phase: UpdatedHost["phase"], now: Moment): UpdatedHost {
+  const tookMs = (host.tookMs[host.phase] ?? 0) + now.timeline.msBetween(host.since, now.at);
+  return {
+    ...host,
+    phase,
+    since: now.at,
+    why: null,
+    healthySince: null,
+    tookMs: { ...host.tookMs, [host.phase]: tookMs },
+  };
 }
 
 /** The VMs return at once if nothing was installed. Otherwise the update of the host ends normally. */
-export function releasedHost(host: UpdatedHost, at: string): UpdatedHost {
-  if (host.phase === "preparing") return { ...waitingHost(host.host, at), ...defined({ wasAsleep: host.wasAsleep }) };
-  return host.phase === "emptying" && !isTouched(host) ? inUpdatePhase(host, "returning", at) : host;
+export function releasedHost(host: UpdatedHost, now: Moment): UpdatedHost {
+  if (host.phase === "preparing")
+    return { ...waitingHost(host.host, now.at), ...defined({ wasAsleep: host.wasAsleep }) };
+  return host.phase === "emptying" && !isTouched(host) ? inUpdatePhase(host, "returning", now) : host;
 }
 
 /** A host that waits for its reboot because a VM was started there cannot finish by itself. */
-export function stoppedHost(host: UpdatedHost, at: string): UpdatedHost {
-  if (host.phase !== "emptying" || !isTouched(host)) return releasedHost(host, at);
-  return failed(host, "the run was stopped between its installation and its reboot", at).host;
+export function stoppedHost(host: UpdatedHost, now: Moment): UpdatedHost {
+  if (host.phase !== "emptying" || !isTouched(host)) return releasedHost(host, now);
+  return failed(host, "the run was stopped between its installation and its reboot", now).host;
 }
 
 /** True if the host has passed its installation, or was ordered to reboot. */
@@ -181,36 +189,36 @@ const isTouched = ({ orders, packages, tookMs }: UpdatedHost): boolean =>
   orders.length > 0 || (packages.length > 0 && tookMs.rebooting !== undefined);
 
 /** True while the guests of a released host may still obey the request to shut down. */
-export const maySoonShutDown = (host: UpdatedHost, at: string): boolean =>
-  host.after === null && !isLate(host, limits.guestShutdownMs, at);
+export const maySoonShutDown = (host: UpdatedHost, now: Moment): boolean =>
+  host.after === null && !isLate(host, limits.guestShutdownMs, now);
 
-export const isBootOverdue = (host: UpdatedHost, { bootMs }: UpdateSettings, at: string): boolean =>
-  isRebootingForUpdate(host) && (host.powerCycle !== undefined || isBootLate(host, bootMs, at));
+export const isBootOverdue = (host: UpdatedHost, { bootMs }: UpdateSettings, now: Moment): boolean =>
+  isRebootingForUpdate(host) && (host.powerCycle !== undefined || isBootLate(host, bootMs, now));
 
 /**
  * True if the boot takes too long. The time counts from the last order to reboot, because an inhibitor may delay the
  * order.
  */
-const isBootLate = (host: UpdatedHost, bootMs: number, at: string): boolean =>
-  isLate(host, bootMs, at) && msBetween(host.orders.at(-1) ?? host.since, at) >= bootMs;
+const isBootLate = (host: UpdatedHost, bootMs: number, now: Moment): boolean =>
+  isLate(host, bootMs, now) && now.timeline.waitedMs(host.orders.at(-1) ?? host.since, now.at) >= bootMs;
 
 /**
  * Ends the update of a host to which no VM can return. A host that was released before its update can be updated later.
  */
-export const withoutReturn = (host: UpdatedHost, why: string | null, at: string): UpdatedHost =>
+export const withoutReturn = (host: UpdatedHost, why: string | null, now: Moment): UpdatedHost =>
   host.before !== null && host.after === null
-    ? waitingHost(host.host, at)
-    : { ...inUpdatePhase(host, "done", at), why };
+    ? waitingHost(host.host, now.at)
+    : { ...inUpdatePhase(host, "done", now), why };
 
 /**
  * Returns the state of a host after an operator continues the run. The installation on a failed host is not repeated.
  */
-export function continuedHost(host: UpdatedHost, at: string): UpdatedHost {
+export function continuedHost(host: UpdatedHost, now: Moment): UpdatedHost {
   // The time limit of the phase starts again.
-  if (host.phase === "preparing" || host.phase === "emptying") return inUpdatePhase(host, host.phase, at);
+  if (host.phase === "preparing" || host.phase === "emptying") return inUpdatePhase(host, host.phase, now);
   if (host.phase !== "failed") return host;
   const phase = host.failedIn ?? "checking";
-  const { logFile: _, ...again } = { ...inUpdatePhase(host, phase, at), failedIn: null };
+  const { logFile: _, ...again } = { ...inUpdatePhase(host, phase, now), failedIn: null };
   return phase === "installing" ? { ...again, isAccepted: true } : again;
 }
 
@@ -221,46 +229,47 @@ type Options = UpdateRun["options"];
 
 function whilePreparing(
   host: UpdatedHost,
-  { preparation, standby, running, at }: UpdateStatus,
+  { preparation, standby, running, ...now }: UpdateStatus,
   options: Options,
 ): HostUpdateStep {
   if (standby === "asleep" || standby === "turning-off")
     return { host: { ...host, wasAsleep: true, why: "it is waking from standby" }, action: "wake" };
-  if (standby === "lost") return failed(host, "it did not wake from standby", at);
+  if (standby === "lost") return failed(host, "it did not wake from standby", now);
   if (host.wasAsleep === true && running !== null && running.length > 0) {
     // The host has got VMs since it woke up, so it stays on.
     const { wasAsleep: _, ...awake } = host;
     return rest(awake);
   }
   if (preparation === null || standby !== "awake") return rest(host);
-  if (typeof preparation === "string") return waitOrFail(host, preparation, limits.prepareMs, at);
+  if (typeof preparation === "string") return waitOrFail(host, preparation, limits.prepareMs, now);
   const { updates, removes } = preparation.updates;
-  return afterReading({ ...host, packages: updates, removes }, preparation, options, at);
+  return afterReading({ ...host, packages: updates, removes }, preparation, options, now);
 }
 
-function afterReading(host: UpdatedHost, preparation: Preparation, options: Options, at: string): HostUpdateStep {
+function afterReading(host: UpdatedHost, preparation: Preparation, options: Options, now: Moment): HostUpdateStep {
   const { updates, downloadError, health, hook } = preparation;
   const refusal = whyRefused(updates, options);
-  if (refusal !== null) return failed(host, refusal, at);
+  if (refusal !== null) return failed(host, refusal, now);
   if (!isUpdateDue(updates, options)) {
     const { keptBack = [] } = updates;
     const why = `nothing to update${keptBack.length === 0 ? "" : `; ${keptBack.length} kept back`}`;
-    return rest({ ...inUpdatePhase(host, host.wasAsleep === true ? "returning" : "done", at), why });
+    return rest({ ...inUpdatePhase(host, host.wasAsleep === true ? "returning" : "done", now), why });
   }
   const removed = unconfirmedRemovals(updates.removes, options);
   if (removed.length > 0)
     return paused(host, `the updates would remove ${removed.join(", ")}; to accept this, continue the run`);
-  if (downloadError !== undefined) return waitOrFail(host, downloadError, limits.prepareMs, at);
-  if (hook.kind === "refused") return failed(host, hook.why, at);
+  if (downloadError !== undefined) return waitOrFail(host, downloadError, limits.prepareMs, now);
+  if (hook.kind === "refused") return failed(host, hook.why, now);
   if (hook.kind === "later") return rest({ ...host, why: hook.why });
-  return rest({ ...inUpdatePhase(host, "emptying", at), before: health });
+  return rest({ ...inUpdatePhase(host, "emptying", now), before: health });
 }
 
 function whileEmptying(host: UpdatedHost, status: UpdateStatus, options: Options): HostUpdateStep {
-  const { isHeld, evacuation, stuckWhy, running, autostarts, toShutDown, at } = status;
+  const { isHeld, evacuation, stuckWhy, running, autostarts, toShutDown } = status;
   if (toShutDown === null) return rest(host);
   if (toShutDown.length > 0) {
-    if (isLate(host, limits.guestShutdownMs, at)) return paused(host, "not all guests shut down that were asked to");
+    if (isLate(host, limits.guestShutdownMs, status))
+      return paused(host, "not all guests shut down that were asked to");
     return { host: { ...host, shutDown: united(host.shutDown, toShutDown) }, action: "shut-down" };
   }
   if (!isHeld || evacuation === "none") return { host, action: "empty" };
@@ -277,7 +286,7 @@ function whileEmptying(host: UpdatedHost, status: UpdateStatus, options: Options
     return { host: { ...host, autostarts: united(host.autostarts, autostarts) }, action: "stop-autostart" };
   }
   const isInstalled = host.packages.length === 0 || isTouched(host);
-  return rest(inUpdatePhase(host, isInstalled ? phaseAfterInstallation(host, status, options) : "installing", at));
+  return rest(inUpdatePhase(host, isInstalled ? phaseAfterInstallation(host, status, options) : "installing", status));
 }
 
 /** The phase `rebooting` also waits for the reasons to reboot if they are unknown. */
@@ -294,35 +303,36 @@ function whileInstalling(
   options: Options,
   { installMs }: UpdateSettings,
 ): HostUpdateStep {
-  const { installation, bootId, running, at } = status;
-  const late = (why: string): HostUpdateStep => (isLate(host, installMs, at) ? failed(host, why, at) : rest(host));
+  const { installation, bootId, running } = status;
+  const late = (why: string): HostUpdateStep =>
+    isLate(host, installMs, status) ? failed(host, why, status) : rest(host);
   const installed = (): HostUpdateStep => {
     const problems = problemsOf(status);
     if (problems === null) return late(packagesUnknown);
-    if (problems.length > 0) return failed(host, problems.join("; "), at);
+    if (problems.length > 0) return failed(host, problems.join("; "), status);
     const noted = installation?.kind === "succeeded" ? host : withRemarks(host, [remarkOnFailure(host, status)]);
-    return rest(inUpdatePhase(noted, phaseAfterInstallation(host, status, options), at));
+    return rest(inUpdatePhase(noted, phaseAfterInstallation(host, status, options), status));
   };
   if (installation === null) return late("it does not answer during the installation");
   switch (installation.kind) {
     case "running": {
       const { log, lock } = installation;
-      if (isLate(host, installMs, at))
-        return failed(host, `the installation is still running${log === undefined ? "" : `: ${log}`}`, at);
+      if (isLate(host, installMs, status))
+        return failed(host, `the installation is still running${log === undefined ? "" : `: ${log}`}`, status);
       return rest({ ...host, why: lock === undefined ? null : `it waits for another package manager: ${lock}` });
     }
     case "succeeded":
       return installed();
     case "failed":
       if (host.isAccepted === true) return installed();
-      return failed({ ...host, ...defined({ logFile: installation.logFile }) }, installation.why, at);
+      return failed({ ...host, ...defined({ logFile: installation.logFile }) }, installation.why, status);
     case "unknown":
       if (bootId !== null && bootId !== host.before?.bootId)
         return host.isAccepted === true
           ? installed()
-          : failed(host, "it restarted during the installation, so packages may be half installed", at);
+          : failed(host, "it restarted during the installation, so packages may be half installed", status);
       if (bootId === null || running === null) return late("it does not answer");
-      return isEmpty(status) ? { host, action: "install" } : rest(inUpdatePhase(host, "emptying", at));
+      return isEmpty(status) ? { host, action: "install" } : rest(inUpdatePhase(host, "emptying", status));
   }
 }
 
@@ -351,63 +361,65 @@ function whileRebooting(
   options: Options,
   { bootMs }: UpdateSettings,
 ): HostUpdateStep {
-  const { reboot, bootId, running, hasOrdered, at } = status;
+  const { reboot, bootId, running, hasOrdered } = status;
   const { orders } = host;
-  const late = (why: string): HostUpdateStep => (isLate(host, bootMs, at) ? failed(host, why, at) : rest(host));
+  const late = (why: string): HostUpdateStep => (isLate(host, bootMs, status) ? failed(host, why, status) : rest(host));
   const cycle = powerCycleStep(host, status, bootMs);
   if (cycle !== undefined) return cycle;
   if (bootId === null || running === null) {
     const why = orders.length === 0 ? "it does not answer" : "it has not answered since it was ordered to reboot";
-    return isBootLate(host, bootMs, at) ? failed(host, why, at) : rest(host);
+    return isBootLate(host, bootMs, status) ? failed(host, why, status) : rest(host);
   }
-  if (orders.length > 0 && bootId !== host.before?.bootId) return rest(inUpdatePhase(host, "checking", at));
+  if (orders.length > 0 && bootId !== host.before?.bootId) return rest(inUpdatePhase(host, "checking", status));
   if (orders.length === 0) {
     if (reboot === null) return late("it does not report whether it needs a reboot");
-    if (!isRebootDue(reboot, options)) return rest(inUpdatePhase(host, "checking", at));
+    if (!isRebootDue(reboot, options)) return rest(inUpdatePhase(host, "checking", status));
   }
-  if (!isEmpty(status)) return rest(inUpdatePhase(host, "emptying", at));
+  if (!isEmpty(status)) return rest(inUpdatePhase(host, "emptying", status));
   const last = orders.at(-1);
-  if (last !== undefined && hasOrdered && msBetween(last, at) < limits.reorderMs) return rest(host);
+  if (last !== undefined && hasOrdered && status.timeline.waitedMs(last, status.at) < limits.reorderMs)
+    return rest(host);
   return rebootOrder(host, status, bootId, bootMs);
 }
 
 /** An order is stored only if nothing is known to forbid it, because a host with an order counts as rebooting. */
 function rebootOrder(host: UpdatedHost, status: UpdateStatus, bootId: string, bootMs: number): HostUpdateStep {
-  const { obstacles, at } = status;
+  const { obstacles } = status;
   const { orders, why } = host;
   const problems = problemsOf(status);
-  if (problems === null) return waitOrFail(host, packagesUnknown, bootMs, at);
-  if (problems.length > 0) return failed(host, problems.join("; "), at);
+  if (problems === null) return waitOrFail(host, packagesUnknown, bootMs, status);
+  if (problems.length > 0) return failed(host, problems.join("; "), status);
   const inhibitors = obstacles?.inhibitors ?? [];
-  if (inhibitors.length > 0) return waitOrFail(host, `its reboot is blocked by ${inhibitors.join(", ")}`, bootMs, at);
-  if (orders.length > 0 && isLate(host, bootMs, at))
-    return failed(host, `it was ordered to reboot, but has not rebooted${why === null ? "" : `: ${why}`}`, at);
+  if (inhibitors.length > 0)
+    return waitOrFail(host, `its reboot is blocked by ${inhibitors.join(", ")}`, bootMs, status);
+  if (orders.length > 0 && isLate(host, bootMs, status))
+    return failed(host, `it was ordered to reboot, but has not rebooted${why === null ? "" : `: ${why}`}`, status);
   // Somebody else may have restarted the host after its installation.
   const before = host.before && { ...host.before, bootId };
-  return { host: { ...host, before, orders: [...orders, at] }, action: "reboot" };
+  return { host: { ...host, before, orders: [...orders, status.at] }, action: "reboot" };
 }
 
 /** Cuts the power of a host that has not returned from its reboot, and switches it on, once. */
 function powerCycleStep(host: UpdatedHost, status: UpdateStatus, bootMs: number): HostUpdateStep | undefined {
-  const { power, bootId, running, at } = status;
+  const { power, bootId, running } = status;
   const isSilent = bootId === null && running === null;
   const order = (powerCycle: "cut" | "on"): HostUpdateStep => ({
-    host: host.powerCycle === powerCycle ? host : { ...inUpdatePhase(host, "rebooting", at), powerCycle },
+    host: host.powerCycle === powerCycle ? host : { ...inUpdatePhase(host, "rebooting", status), powerCycle },
     action: powerCycle === "cut" ? "cut-power" : "power-on",
   });
   switch (host.powerCycle) {
     case undefined:
-      if (!isSilent || !isRebootingForUpdate(host) || !isBootLate(host, bootMs, at)) return undefined;
+      if (!isSilent || !isRebootingForUpdate(host) || !isBootLate(host, bootMs, status)) return undefined;
       return power === "on" ? order("cut") : power === "off" ? order("on") : undefined;
     case "cut":
       if (isSilent && power === "off") return order("on");
       // The order may take effect late, so a host that answers must wait, too.
-      if (!isLate(host, limits.cutMs, at)) return isSilent && power === "on" ? order("cut") : rest(host);
+      if (!isLate(host, limits.cutMs, status)) return isSilent && power === "on" ? order("cut") : rest(host);
       return isSilent
-        ? failed(host, "it does not answer after its reboot, and its power could not be cut", at)
+        ? failed(host, "it does not answer after its reboot, and its power could not be cut", status)
         : undefined;
     case "on":
-      return isSilent && power === "off" && !isLate(host, bootMs, at) ? order("on") : undefined;
+      return isSilent && power === "off" && !isLate(host, bootMs, status) ? order("on") : undefined;
   }
 }
 
@@ -417,33 +429,34 @@ function whileChecking(
   options: Options,
   { checkMs }: UpdateSettings,
 ): HostUpdateStep {
-  const { running, health, at } = status;
+  const { running, health } = status;
   const problems = problemsOf(status);
-  const isOver = isLate(host, checkMs, at);
+  const isOver = isLate(host, checkMs, status);
   // A single lost answer says nothing about the host.
-  if ((health === null || problems === null) && running !== null) return isOver ? failed(host, silent, at) : rest(host);
+  if ((health === null || problems === null) && running !== null)
+    return isOver ? failed(host, silent, status) : rest(host);
   const lost =
     health === null || running === null
       ? [silent]
       : [...(problems ?? []), ...(host.before === null ? [] : healthProblems(host.before, health, options))];
   if (lost.length > 0) {
     const why = lost.join("; ");
-    return isOver ? failed({ ...host, after: health }, why, at) : rest({ ...host, why, healthySince: null });
+    return isOver ? failed({ ...host, after: health }, why, status) : rest({ ...host, why, healthySince: null });
   }
   const { healthySince } = host;
-  if (healthySince === null) return rest({ ...host, why: null, healthySince: at });
-  if (msBetween(healthySince, at) < limits.settleMs) return rest(host);
+  if (healthySince === null) return rest({ ...host, why: null, healthySince: status.at });
+  if (status.timeline.waitedMs(healthySince, status.at) < limits.settleMs) return rest(host);
   const remarks = host.before === null || health === null ? [] : healthRemarks(host.before, health);
-  return rest({ ...inUpdatePhase(withRemarks(host, remarks), "returning", at), after: health });
+  return rest({ ...inUpdatePhase(withRemarks(host, remarks), "returning", status), after: health });
 }
 
 const silent = "it does not answer completely";
 
 function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Options): HostUpdateStep {
-  const { isHeld, hook, batch, at } = status;
+  const { isHeld, hook, batch } = status;
   if (host.autostarts.length > 0) return { host, action: "start-autostart" };
   if (isHeld) {
-    if (hook?.kind === "refused") return failed(host, hook.why, at);
+    if (hook?.kind === "refused") return failed(host, hook.why, status);
     return hook?.kind === "passed" ? { host, action: "open" } : rest({ ...host, why: hook?.why ?? host.why });
   }
   if ((host.shutDown ?? []).length > 0) {
@@ -456,18 +469,18 @@ function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Option
   }
   // No VM was on a host in standby.
   if (host.wasAsleep === true)
-    return status.standby === "awake" ? { host, action: "sleep" } : rest(withoutReturn(host, host.why, at));
-  if (options.return === "none" && host.after !== null) return rest(inUpdatePhase(host, "done", at));
+    return status.standby === "awake" ? { host, action: "sleep" } : rest(withoutReturn(host, host.why, status));
+  if (options.return === "none" && host.after !== null) return rest(inUpdatePhase(host, "done", status));
   if (host.batch === null) return { host, action: "return" };
   if (batch === null || batch.state === "running") return rest(host);
   const left = batch.steps.filter(({ state }) => state !== "moved");
-  if (left.length === 0) return rest(withoutReturn(host, null, at));
+  if (left.length === 0) return rest(withoutReturn(host, null, status));
   const why = left.map(({ name, why: reason }) => `${name} did not return: ${reason ?? "reason unknown"}`).join("; ");
   const { returnsFailed = 0 } = host;
   // A restart of the controller may have interrupted the migrations.
   if (returnsFailed < limits.returnsAgain)
     return { host: { ...host, why, batch: null, returnsFailed: returnsFailed + 1 }, action: "return" };
-  const done = rest(withoutReturn(host, why, at));
+  const done = rest(withoutReturn(host, why, status));
   return left.length === batch.steps.length && host.after !== null ? { ...done, pause: why } : done;
 }
 
@@ -486,12 +499,10 @@ const paused = (host: UpdatedHost, why: string): HostUpdateStep => ({
   pause: why,
 });
 
-const failed = (host: UpdatedHost, why: string, at: string): HostUpdateStep =>
-  rest({ ...inUpdatePhase(host, "failed", at), failedIn: host.phase, why });
+const failed = (host: UpdatedHost, why: string, now: Moment): HostUpdateStep =>
+  rest({ ...inUpdatePhase(host, "failed", now), failedIn: host.phase, why });
 
-const waitOrFail = (host: UpdatedHost, why: string, ms: number, at: string): HostUpdateStep =>
-  isLate(host, ms, at) ? failed(host, why, at) : rest({ ...host, why });
+const waitOrFail = (host: UpdatedHost, why: string, ms: number, now: Moment): HostUpdateStep =>
+  isLate(host, ms, now) ? failed(host, why, now) : rest({ ...host, why });
 
-const isLate = ({ since }: UpdatedHost, ms: number, at: string): boolean => msBetween(since, at) >= ms;
-
-const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);
+const isLate = ({ since }: UpdatedHost, ms: number, now: Moment): boolean => now.timeline.waitedMs(since, now.at) >= ms;

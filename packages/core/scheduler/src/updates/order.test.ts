@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { calendar } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { at, host, snapshot } from "../evacuation/snapshot.fixture.ts";
 import { whyNoNextHost } from "./hold-back.ts";
@@ -22,6 +23,7 @@ it("no further host leaves service while automation is paused, a host is silent,
   const input = {
     run: { requestedAt: at(0), hosts: [] },
     alarms: [],
+    timeline: calendar,
     snapshot: snapshot([h1], []),
     failures: [],
     isOffByOrder: () => false,
@@ -45,6 +47,7 @@ it("no host begins that would not be ready before the window ends, unless the wi
     whyNoNextHost({
       run: { requestedAt: at(0), hosts: [] },
       alarms: [],
+      timeline: calendar,
       snapshot: { ...snapshot([host("h1", 8_192)], []), takenAt: `2027-01-04T${time}:00Z` },
       failures: [],
       isOffByOrder: () => false,

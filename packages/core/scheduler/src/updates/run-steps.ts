@@ -1,4 +1,4 @@
-import type { UpdateRun, UpdatedHost } from "@trunkline/model";
+import type { UpdateRun, UpdatedHost, Moment } from "@trunkline/model";
 import { continuedHost, inUpdatePhase, stoppedHost } from "./host-steps.ts";
 import type { HostUpdateStep } from "./host-steps.ts";
 import { unconfirmedRemovals } from "./need.ts";
@@ -12,7 +12,7 @@ export const isRunOpen = ({ state }: Pick<UpdateRun, "state">): boolean => state
  * Ends the run, or begins its next host if no other host is being updated.
  * @param heldBack why no host may leave service now. null: nothing speaks against it.
  */
-export function nextRunStep(run: UpdateRun, at: string, heldBack: string | null): UpdateRun {
+export function nextRunStep(run: UpdateRun, now: Moment, heldBack: string | null): UpdateRun {
   if (run.state !== "running" || currentHostsOf(run).length > 0) return run;
   const failed = run.hosts.find(({ phase }) => phase === "failed");
   if (failed !== undefined) return { ...run, state: "stopped", why: `${failed.host}: ${failed.why ?? "it failed"}` };
@@ -23,7 +23,7 @@ export function nextRunStep(run: UpdateRun, at: string, heldBack: string | null)
   const { pause } = run.options;
   if (updated > run.continuedAfter && (pause === "each" || (pause === "first" && run.continuedAfter === 0)))
     return { ...run, state: "paused", why: "look at the updated host, then continue" };
-  return withHost(run, heldBack === null ? inUpdatePhase(next, "preparing", at) : { ...next, why: heldBack });
+  return withHost(run, heldBack === null ? inUpdatePhase(next, "preparing", now) : { ...next, why: heldBack });
 }
 
 /**
@@ -56,22 +56,22 @@ export function hostToAdd(run: UpdateRun): UpdatedHost | undefined {
 }
 
 /** Also confirms the removals for which the run has paused, for all of its hosts. */
-export function continuedRun(run: UpdateRun, at: string): UpdateRun {
+export function continuedRun(run: UpdateRun, now: Moment): UpdateRun {
   const asked = run.state === "paused" ? run.hosts.filter(({ phase }) => phase === "preparing") : [];
   const confirmed = asked.flatMap(({ removes = [] }) => unconfirmedRemovals(removes, run.options));
   const allowRemoval = [...new Set([...(run.options.allowRemoval ?? []), ...confirmed])];
   const options = confirmed.length === 0 ? run.options : { ...run.options, allowRemoval };
-  const hosts = run.hosts.map((host) => continuedHost(host, at));
+  const hosts = run.hosts.map((host) => continuedHost(host, now));
   return { ...run, options, state: "running", why: null, stoppedBy: null, continuedAfter: updatedHosts(run), hosts };
 }
 
 /** The current host finishes its update, unless nothing was installed yet. */
-export const stoppedRun = (run: UpdateRun, by: string, at: string): UpdateRun => ({
+export const stoppedRun = (run: UpdateRun, by: string, now: Moment): UpdateRun => ({
   ...run,
   state: "running",
   why: null,
   stoppedBy: by,
-  hosts: run.hosts.map((host) => stoppedHost(host, at)),
+  hosts: run.hosts.map((host) => stoppedHost(host, now)),
 });
 
 export const withHost = (run: UpdateRun, host: UpdatedHost): UpdateRun => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostName, vmId } from "@trunkline/model";
+import { hostName, vmId, calendar } from "@trunkline/model";
 import type { HostHealth, UpdateOptions, UpdateRun, UpdatedHost } from "@trunkline/model";
 import { at } from "../evacuation/snapshot.fixture.ts";
 import { healthProblems, healthRemarks } from "./compare.ts";
@@ -8,6 +8,7 @@ import { continuedHost, isRebootingForUpdate, nextHostUpdateStep, waitingHost } 
 import type { HostUpdateStep, UpdateStatus } from "./host-steps.ts";
 import { continuedRun, nextRunStep, stoppedRun, withHost } from "./run-steps.ts";
 
+const moment = (second: number) => ({ at: at(second), timeline: calendar });
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 const options: UpdateOptions = { return: "home", reboot: "needed" };
 const settings = { installMs: 3_600_000, bootMs: 900_000, checkMs: 300_000 };
@@ -36,6 +37,7 @@ const waiting = {
   problems: [],
 };
 const empty: UpdateStatus = {
+  timeline: calendar,
   at: at(0),
   preparation: null,
   standby: "awake",
@@ -127,7 +129,7 @@ describe("an update of a host", () => {
   it("fails if the host restarts during the installation, and never installs a second time", () => {
     const { host } = step(inPhase("installing"), { bootId: "b2", running: null });
     expect(host).toMatchObject({ phase: "failed", failedIn: "installing" });
-    const again = continuedHost(host, at(9));
+    const again = continuedHost(host, moment(9));
     expect(step(again, { bootId: "b2" })).toMatchObject({ action: null, host: { phase: "rebooting" } });
     const failed = step(inPhase("installing"), { installation: { kind: "failed", why: "no space" } }).host;
     expect(failed).toMatchObject({ phase: "failed", why: "no space" });
@@ -149,7 +151,7 @@ describe("an update of a host", () => {
 
   it("keeps a host closed that may still reboot, also after an operator continues", () => {
     const late = step(step(inPhase("rebooting")).host, { hasOrdered: true, at: at(900) }).host;
-    const again = continuedHost(late, at(1_000));
+    const again = continuedHost(late, moment(1_000));
     expect(step(again, { reboot: [], at: at(1_001) })).toMatchObject({
       action: "reboot",
       host: { phase: "rebooting" },
@@ -289,39 +291,42 @@ describe("a run", () => {
   const phases = ({ hosts }: UpdateRun): readonly string[] => hosts.map(({ phase }) => phase);
 
   it("begins one host at a time, and none while something holds it back", () => {
-    const waits = nextRunStep(run(), at(1), "h3 does not answer");
+    const waits = nextRunStep(run(), moment(1), "h3 does not answer");
     expect(waits.hosts[0]).toMatchObject({ phase: "waiting", why: "h3 does not answer" });
-    const begun = nextRunStep(waits, at(2), null);
+    const begun = nextRunStep(waits, moment(2), null);
     expect(phases(begun)).toEqual(["preparing", "waiting"]);
-    expect(nextRunStep(begun, at(3), null)).toBe(begun);
+    expect(nextRunStep(begun, moment(3), null)).toBe(begun);
   });
 
   it("ends with the first host that fails, and continues with it", () => {
     const failed = run({
       hosts: [inPhase("failed", { failedIn: "checking", why: "no VLAN" }), waitingHost(h2, at(0))],
     });
-    const stopped = nextRunStep(failed, at(1), null);
+    const stopped = nextRunStep(failed, moment(1), null);
     expect(stopped).toMatchObject({ state: "stopped", why: "h1: no VLAN" });
-    expect(phases(nextRunStep(continuedRun(stopped, at(2)), at(3), null))).toEqual(["checking", "waiting"]);
+    expect(phases(nextRunStep(continuedRun(stopped, moment(2)), moment(3), null))).toEqual(["checking", "waiting"]);
   });
 
   it("pauses after the first host, or after each", () => {
     for (const pause of ["first", "each"] as const) {
-      let now = nextRunStep(run({ options: { ...options, pause } }), at(1), null);
+      let now = nextRunStep(run({ options: { ...options, pause } }), moment(1), null);
       expect(now.state).toBe("running");
-      now = nextRunStep(withHost(now, updated(inPhase("returning"))), at(2), null);
+      now = nextRunStep(withHost(now, updated(inPhase("returning"))), moment(2), null);
       expect(now.state).toBe("paused");
-      expect(phases(nextRunStep(continuedRun(now, at(3)), at(4), null))).toEqual(["done", "preparing"]);
+      expect(phases(nextRunStep(continuedRun(now, moment(3)), moment(4), null))).toEqual(["done", "preparing"]);
     }
   });
 
   it("returns the VMs at once if an operator stops it before the installation, and can be continued", () => {
     const emptying = withHost(run(), inPhase("emptying"));
-    const stopped = stoppedRun(emptying, "ben", at(1));
+    const stopped = stoppedRun(emptying, "ben", moment(1));
     expect(phases(stopped)).toEqual(["returning", "waiting"]);
-    expect(phases(stoppedRun(withHost(run(), inPhase("installing")), "ben", at(1)))).toEqual(["installing", "waiting"]);
-    const ended = nextRunStep(withHost(stopped, waitingHost(h1, at(2))), at(3), null);
+    expect(phases(stoppedRun(withHost(run(), inPhase("installing")), "ben", moment(1)))).toEqual([
+      "installing",
+      "waiting",
+    ]);
+    const ended = nextRunStep(withHost(stopped, waitingHost(h1, at(2))), moment(3), null);
     expect(ended).toMatchObject({ state: "stopped", why: "stopped by ben" });
-    expect(phases(nextRunStep(continuedRun(ended, at(4)), at(5), null))).toEqual(["preparing", "waiting"]);
+    expect(phases(nextRunStep(continuedRun(ended, moment(4)), moment(5), null))).toEqual(["preparing", "waiting"]);
   });
 });

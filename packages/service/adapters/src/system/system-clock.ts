@@ -1,7 +1,8 @@
 import { performance } from "node:perf_hooks";
+import { steadyClock } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
 
-export const systemClock: Clock = {
+export const systemClock: Clock = steadyClock({
   nowMs: () => performance.now(),
   timestamp: () => new Date().toISOString(),
   /**
@@ -30,4 +31,4 @@ export const systemClock: Clock = {
     }, ms).unref();
     return controller.signal;
   },
-};
+});

@@ -2,12 +2,10 @@
  * Finds new and ended alarms, and selects those to send. Pure. Both are sent only after a hold time, so that a short
  * restart of libvirt causes no message.
  */
-import type { Acknowledgement, Alarm, AlarmRecord, ClusterEvent, Timeline } from "@trunkline/model";
+import type { Acknowledgement, Alarm, AlarmRecord, ClusterEvent, Moment } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
-export interface AlarmTime {
-  readonly at: string;
-  readonly timeline: Timeline;
+export interface AlarmTime extends Moment {
   readonly holdMs: number;
 }
 
@@ -52,11 +50,8 @@ function renewed(record: AlarmRecord, alarm: Alarm, time: AlarmTime): AlarmRecor
     : { alarm, raisedAt, endedAt: null, sentTo };
 }
 
-/** A time in the future is from a controller with another time of day, and must not delay a message. */
-function isHeldOut(since: string, { at, timeline, holdMs }: AlarmTime): boolean {
-  const passedMs = timeline.msBetween(since, at);
-  return passedMs >= holdMs || passedMs < 0;
-}
+const isHeldOut = (since: string, { at, timeline, holdMs }: AlarmTime): boolean =>
+  timeline.msBetween(since, at) >= holdMs;
 
 const isDue = ({ alarm, raisedAt, resendTo }: AlarmRecord, time: AlarmTime): boolean =>
   isUrgent(alarm) || resendTo !== undefined || isHeldOut(raisedAt, time);

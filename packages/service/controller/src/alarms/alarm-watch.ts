@@ -12,7 +12,7 @@ import {
 import type { AlarmTime } from "./alarm-changes.ts";
 import type { AlarmList } from "./alarm-list.ts";
 import type { StoreProblem } from "./find-alarms.ts";
-import { repeat, sharedLimits, timelineOf } from "@trunkline/ports";
+import { repeat, sharedLimits, momentOf } from "@trunkline/ports";
 
 /** Longest time between two checks in the cluster of a manager, so that a message follows a migration within a minute. */
 const managedIntervalMs = 15_000;
@@ -168,7 +168,7 @@ export class AlarmWatch {
 
   #time(): AlarmTime {
     const { clock, sending } = this.#options;
-    return { at: clock.timestamp(), timeline: timelineOf(clock), holdMs: sending?.holdMs ?? 0 };
+    return { ...momentOf(clock), holdMs: sending?.holdMs ?? 0 };
   }
 
   /** The alarm about a failed store must not depend on that store. */

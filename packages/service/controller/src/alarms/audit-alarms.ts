@@ -9,21 +9,24 @@ import type {
   VmAudit,
   VmId,
   VmRestart,
+  Moment,
 } from "@trunkline/model";
 import { keyOfShared } from "../failover/audit/disk-writers.ts";
-import { msBetween, stopLimits } from "../failover/stops.ts";
+import { stopLimits } from "../failover/stops.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
 
-export interface AuditCircumstances {
-  readonly at: string;
+export interface AuditCircumstances extends Moment {
   readonly restarts: readonly VmRestart[];
   /** VMs that have an alarm about their restart. */
   readonly notRestarted: ReadonlySet<VmId | undefined>;
 }
 
 /** The VMs of a host that does not answer are in the alarm of that host. */
-export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: AuditCircumstances): readonly Untitled[] {
+export function auditAlarms(
+  audit: VmAudit,
+  { restarts, notRestarted, ...now }: AuditCircumstances,
+): readonly Untitled[] {
   const waiting = new Map(restarts.flatMap((restart) => (restart.phase === "running" ? [] : [[restart.vm, restart]])));
   const down = audit.down.filter(({ vm }) => !notRestarted.has(vm));
   const isDown = new Set(audit.down.map(({ vm }) => vm));
@@ -33,7 +36,7 @@ export function auditAlarms(audit: VmAudit, { at, restarts, notRestarted }: Audi
     ...audit.sharedDisks.map(twoWriters),
     ...down.flatMap((one) => downAlarm(one, waiting.get(one.vm))),
     ...audit.damaged.flatMap(ranTwice),
-    ...audit.damaged.flatMap((vm) => (isDown.has(vm.id) ? [] : crashedBefore(vm, at))),
+    ...audit.damaged.flatMap((vm) => (isDown.has(vm.id) ? [] : crashedBefore(vm, now))),
   ];
 }
 
@@ -159,8 +162,11 @@ function ranTwice({ id, name, host, endedCopy }: LastSeenVm): readonly Untitled[
 }
 
 /** Has the ID of the critical alarm, so that receivers get one message for the crash. */
-function crashedBefore({ id, name, host, power, crashes = [] }: LastSeenVm, at: string): readonly Untitled[] {
-  const recent = crashes.filter((time) => msBetween(time, at) < stopLimits.crashWindowMs);
+function crashedBefore(
+  { id, name, host, power, crashes = [] }: LastSeenVm,
+  { at, timeline }: Moment,
+): readonly Untitled[] {
+  const recent = crashes.filter((time) => timeline.msBetween(time, at) < stopLimits.crashWindowMs);
   const since = recent.at(-1);
   if (since === undefined || power !== "running") return [];
   const why = `${countText(recent.length, "time")} within an hour. The cause is in libvirt's log of the VM, or in the kernel's log of its host`;

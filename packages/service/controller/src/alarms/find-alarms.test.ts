@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "@trunkline/fabric";
-import { hostName, moveId, noFindings, vmId } from "@trunkline/model";
+import { hostName, moveId, noFindings, vmId, calendar } from "@trunkline/model";
 import type {
   Evacuation,
   HostObservation,
@@ -22,6 +22,7 @@ const up = (name: string): HostObservation =>
   ({ name: hostName(name), reach: { kind: "up" }, maintenance: "no" }) as HostObservation;
 const snapshot = { hosts: [up("kvm1"), up("kvm2")], vms: [running] } as unknown as Snapshot;
 const none: AlarmSources = {
+  timeline: calendar,
   snapshot,
   moves: [],
   diskMoves: [],

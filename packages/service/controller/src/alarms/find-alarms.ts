@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { FabricIndex, Finding } from "@trunkline/fabric";
-import { commandLine, isDrillVm, listText, noFindings, ratioText } from "@trunkline/model";
+import { commandLine, isDrillVm, listText, noFindings, ratioText, calendar } from "@trunkline/model";
 import type {
   Alarm,
   Evacuation,
@@ -21,6 +21,8 @@ import type {
   VmId,
   VmObservation,
   VmRestart,
+  Moment,
+  Timeline,
 } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
 import { isOffByOrder, isProvenOff, unprotectedText } from "@trunkline/scheduler";
@@ -55,6 +57,7 @@ export interface FinishedReport {
 }
 
 export interface AlarmSources {
+  readonly timeline: Timeline;
   readonly snapshot: Snapshot;
   /** Newest first. */
   readonly moves: readonly FinishedReport[];
@@ -102,9 +105,10 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   const { snapshot, evacuations, standbys, restarts, rules, findings, gaps } = sources;
   // Power controls are not read while failover is off, so a stored problem would never end.
   const powerProblems = sources.failover?.automation === "off" ? [] : sources.powerProblems;
-  const late = restarts.flatMap((restart) => notRestarted(restart, snapshot));
+  const now = { at: snapshot.takenAt, timeline: sources.timeline };
+  const late = restarts.flatMap((restart) => notRestarted(restart, now));
   const silent = silentHosts(sources);
-  const ofAudit = { at: snapshot.takenAt, restarts, notRestarted: new Set(late.map(({ vm }) => vm)) };
+  const ofAudit = { ...now, restarts, notRestarted: new Set(late.map(({ vm }) => vm)) };
   const found: readonly Untitled[] = [
     ...auditAlarms(sources.audit ?? noFindings, ofAudit),
     ...failedStore(sources.storeProblem),
@@ -170,7 +174,7 @@ function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
 }
 
 /** Returns alarms about failover that would not work. Skips silent hosts, which have their own alarm. */
-function weakFailover({ failover, snapshot, restarts, audit }: AlarmSources): readonly Untitled[] {
+function weakFailover({ failover, snapshot, restarts, audit, timeline }: AlarmSources): readonly Untitled[] {
   if (failover === undefined || failover.automation === "off") return [];
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
   const leases = (failover.protection ?? []).flatMap(({ host, leaseProblem: why }) => {
@@ -184,9 +188,7 @@ function weakFailover({ failover, snapshot, restarts, audit }: AlarmSources): re
   const capacity = { ...warning("failover-reserve", "memory"), title: "too little memory for a failover" };
   const protection = { ...warning("failover-unprotected", "cluster"), title: "failover does not protect all VMs" };
   const fresh = new Set(
-    restarts.flatMap(({ vm, since }) =>
-      Date.parse(snapshot.takenAt) - Date.parse(since) < limits.newPlanMs ? vm : [],
-    ),
+    restarts.flatMap(({ vm, since }) => (timeline.msBetween(since, snapshot.takenAt) < limits.newPlanMs ? vm : [])),
   );
   const { unprotected = [] } = failover;
   const lasting = unprotected.filter(({ vm }) => !fresh.has(vm));
@@ -463,7 +465,7 @@ function fillingPools({ snapshot, storage: { pools }, thresholds }: AlarmSources
     if (capacityBytes === null || freeBytes === null || named.has(id)) return [];
     for (const other of sharesSpaceWith) named.add(other);
     const ratio = 1 - freeBytes / Math.max(1, capacityBytes);
-    const isSoon = fullAt !== null && Date.parse(fullAt) - Date.parse(snapshot.takenAt) <= limits.fullSoonMs;
+    const isSoon = fullAt !== null && calendar.msUntil(fullAt, snapshot.takenAt) <= limits.fullSoonMs;
     if (ratio < thresholds.storageRatio && !isSoon) return [];
     const why = [
       `${(freeBytes / 2 ** 30).toFixed(1)} GiB free`,
@@ -490,11 +492,11 @@ const quarantinedHosts = ({ hosts }: Snapshot): readonly Untitled[] =>
         ],
   );
 
-function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untitled[] {
+function notRestarted(restart: VmRestart, { at, timeline }: Moment): readonly Untitled[] {
   const { vm, name, from, phase, why, tries } = restart;
   // Each failed attempt begins a new phase.
   const since = tries[0]?.at ?? restart.since;
-  const isOverdue = phase !== "running" && Date.parse(takenAt) - Date.parse(since) >= limits.restartWaitMs;
+  const isOverdue = phase !== "running" && timeline.msBetween(since, at) >= limits.restartWaitMs;
   if (phase !== "held" && phase !== "given-up" && !isOverdue) return [];
   const isMissing = phase === "given-up" && tries.length === 0;
   const title = isMissing

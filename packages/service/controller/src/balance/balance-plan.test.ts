@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hostName, vmId } from "@trunkline/model";
+import { hostName, vmId, calendar } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import { leftHosts, vmsInCooldown } from "./balance-plan.ts";
 
@@ -18,7 +18,7 @@ it("the balancer does not migrate a VM again within ten minutes, and the reason 
     move(3, "2026-11-26T11:59:00.000Z", "refused"),
     move(1, "2026-11-26T11:51:00.000Z", "completed"),
   ];
-  expect([...vmsInCooldown(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
+  expect([...vmsInCooldown(recent, { at: "2026-11-26T12:00:00.000Z", timeline: calendar })]).toEqual([
     [vm(1), "the VM was migrated 3 min ago; the balancer waits 10 min after a migration"],
   ]);
 });
@@ -30,7 +30,7 @@ it("the balancer remembers for an hour which hosts a VM has left", () => {
     move(3, "2026-11-26T10:59:00.000Z", "completed"),
     move(4, "2026-11-26T11:59:00.000Z", "failed"),
   ];
-  expect([...leftHosts(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
+  expect([...leftHosts(recent, { at: "2026-11-26T12:00:00.000Z", timeline: calendar })]).toEqual([
     [vm(1), ["h1"]],
     [vm(2), ["h2"]],
   ]);

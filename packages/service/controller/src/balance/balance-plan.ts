@@ -4,7 +4,15 @@
  */
 import { hostsApart } from "@trunkline/fabric";
 import { TrunklineError, holdsMemory } from "@trunkline/model";
-import type { BalanceAutomation, BalancePlan, HostName, Recommendation, Snapshot, VmId } from "@trunkline/model";
+import type {
+  BalanceAutomation,
+  BalancePlan,
+  HostName,
+  Recommendation,
+  Snapshot,
+  VmId,
+  Moment,
+} from "@trunkline/model";
 import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
 import type { JournalMove, Store } from "@trunkline/ports";
@@ -19,7 +27,7 @@ import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { RateLimiter } from "../moves/copy/rate-limiter.ts";
 import { controllerLimits } from "../limits.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, momentOf } from "@trunkline/ports";
 
 const limits = {
   /** Rounds of checks for hosts that seem to lack the VLANs. In a large cluster, most hosts are in other racks. */
@@ -83,8 +91,8 @@ async function searchAndCheck(
     maxMoves,
     arrivals: unfinished.all(),
     automation: options.automation,
-    leftHosts: leftHosts(recent, world.clock.timestamp(), restMs),
-    resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp(), restMs)]),
+    leftHosts: leftHosts(recent, momentOf(world.clock), restMs),
+    resting: new Map([...options.resting, ...vmsInCooldown(recent, momentOf(world.clock), restMs)]),
     verdicts: verdicts.known,
     isApart: withinClusters(snapshot, () => false),
     horizonMs: options.horizonMs,
@@ -163,12 +171,12 @@ async function apartNow(
 /** Recently migrated VMs stay where they are, because their measured load may come from the migration. */
 export function vmsInCooldown(
   recent: readonly JournalMove[],
-  now: string,
+  { at, timeline }: Moment,
   restMs: number = controllerLimits.balanceCooldownMs,
 ): ReadonlyMap<VmId, string> {
   const resting = new Map<VmId, string>();
   for (const { request, changedAt, report } of recent) {
-    const sinceChangeMs = Date.parse(now) - Date.parse(changedAt);
+    const sinceChangeMs = timeline.msBetween(changedAt, at);
     if (report?.outcome !== "completed" || sinceChangeMs >= restMs || resting.has(request.vm)) continue;
     const minutes = Math.max(1, Math.round(sinceChangeMs / 60_000));
     const cooldownMinutes = Math.ceil(restMs / 60_000);
@@ -183,14 +191,14 @@ export function vmsInCooldown(
 /** Balancing does not return a VM to a host that it has recently left, to avoid repeated migrations. */
 export function leftHosts(
   recent: readonly JournalMove[],
-  now: string,
+  { at, timeline }: Moment,
   restMs: number = controllerLimits.balanceCooldownMs,
 ): ReadonlyMap<VmId, readonly HostName[]> {
   const left = new Map<VmId, readonly HostName[]>();
   for (const { request, changedAt, report } of recent)
     if (
       report?.outcome === "completed" &&
-      Date.parse(now) - Date.parse(changedAt) < restMs * controllerLimits.balanceReturnRests
+      timeline.msBetween(changedAt, at) < restMs * controllerLimits.balanceReturnRests
     )
       left.set(request.vm, [...(left.get(request.vm) ?? []), request.source]);
   return left;

@@ -13,6 +13,7 @@ import type {
   VmDisk,
   VmId,
   VmObservation,
+  Moment,
 } from "@trunkline/model";
 import type { Definitions, HypervisorEvent, World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
@@ -28,7 +29,7 @@ import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
 import { ImagePoll } from "./image-poll.ts";
 import { imagesOfRun } from "./images-of-run.ts";
-import { repeat, sharedLimits } from "@trunkline/ports";
+import { repeat, sharedLimits, momentOf } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
 
@@ -222,14 +223,14 @@ export class DefinitionBackup {
     const home = entries?.get(vm)?.host;
     const isMoved = ({ id, host }: VmObservation): boolean => id === vm && host !== home;
     if (entries === undefined || home === undefined || !snapshot.vms.some(isMoved)) return;
-    for (const copy of this.#findDue(snapshot, entries, this.#world.clock.timestamp()).filter(isMoved))
+    for (const copy of this.#findDue(snapshot, entries, momentOf(this.#world.clock)).filter(isMoved))
       await this.#readInTurn(copy.host, [copy], signal);
   }
 
   async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
     this.#copies = copiesIn(vms);
     const entries = this.#entries ?? (await this.#load());
-    const now = this.#world.clock.timestamp();
+    const now = momentOf(this.#world.clock);
     const up = upAmong(hosts);
     await this.#findSilentChanges({ hosts, vms }, "all", signal);
     const due = this.#findDue({ hosts, vms }, entries, now);
@@ -264,7 +265,7 @@ export class DefinitionBackup {
   #findDue(
     { hosts, vms }: Pick<Snapshot, "hosts" | "vms">,
     entries: ReadonlyMap<VmId, KeptDefinitionEntry>,
-    now: string,
+    now: Moment,
   ): readonly VmObservation[] {
     const up = upAmong(hosts);
     const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
@@ -358,7 +359,7 @@ export class DefinitionBackup {
     return this.#entries;
   }
 
-  #isDue(vm: VmId, host: HostName, kept: KeptDefinitionEntry | undefined, now: string): boolean {
+  #isDue(vm: VmId, host: HostName, kept: KeptDefinitionEntry | undefined, now: Moment): boolean {
     const isKnown = this.#read.has(vm) && !this.#changed.has(vm) && !this.#recorded.has(vm);
     return !isKnown || kept?.host !== host || !isWithin(kept.readAt, now, vmLimits.definitionAgeMs);
   }
@@ -540,4 +541,5 @@ const copiesIn = (vms: Snapshot["vms"]): ReadonlySet<string> => new Set(vms.map(
 const upAmong = (hosts: Snapshot["hosts"]): ReadonlySet<HostName> =>
   new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
 
-const isWithin = (at: string, now: string, spanMs: number): boolean => Date.parse(now) - Date.parse(at) < spanMs;
+const isWithin = (since: string, { at, timeline }: Moment, spanMs: number): boolean =>
+  timeline.msBetween(since, at) < spanMs;

@@ -1,9 +1,9 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { isAtRest } from "@trunkline/migration";
 import type { MoveState, PlannedRenames } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
-import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { TrunklineError, isBefore } from "@trunkline/model";
+import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot, Timeline } from "@trunkline/model";
+import { sharedLimits, timelineOf } from "@trunkline/ports";
 import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { renamedSnapshot } from "./carried-snapshots.ts";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
@@ -24,27 +24,39 @@ export interface StartFromBackupOptions {
  * @param hasArrived false if the VM was only migrating to `lastHost`, and was never observed there.
  */
 export async function whyNotElsewhere(
-  { definitions, journal }: StartFromBackupOptions["store"],
+  { store, world }: { readonly store: StartFromBackupOptions["store"]; readonly world: Pick<World, "clock"> },
   kept: BackedUpVm,
   lastHost: HostName,
   startedFrom: readonly HostName[] = [],
   hasArrived = true,
 ): Promise<string | null> {
+  const { definitions, journal } = store;
+  const history = { journal, timeline: timelineOf(world.clock) };
   const change = (await definitions.diskChanges()).find(({ vm }) => vm === kept.vm);
   const cameShared =
     startedFrom.includes(kept.host) ||
-    (kept.host !== lastHost && (await cameWithSharedDisks(journal, kept, lastHost, hasArrived)));
+    (kept.host !== lastHost && (await cameWithSharedDisks(history, kept, lastHost, hasArrived)));
   return (
     whyDisksUnverified(cameShared ? { ...kept, host: lastHost } : kept, change, lastHost) ??
-    (await whyCopiedAway(journal, kept))
+    (await whyCopiedAway(history, kept))
   );
 }
 
+interface History {
+  readonly journal: Journal;
+  readonly timeline: Timeline;
+}
+
 /** A migration to another folder may leave the old image on shared storage, where every host could start it. */
-async function whyCopiedAway(journal: Journal, { vm, host, readAt }: BackedUpVm): Promise<string | null> {
+async function whyCopiedAway({ journal, timeline }: History, { vm, host, readAt }: BackedUpVm): Promise<string | null> {
   for (const { request, state, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
     const copy = request.plan?.disks?.find(({ targetPath }) => targetPath !== undefined);
-    if (copy === undefined || request.source !== host || hasStayed(state) || (isAtRest(state) && changedAt < readAt))
+    if (
+      copy === undefined ||
+      request.source !== host ||
+      hasStayed(state) ||
+      (isAtRest(state) && isBefore(timeline, changedAt, readAt))
+    )
       continue;
     // Only a client decides itself when the target runs the VM.
     const last = request.driver === "client" ? "performed" : "start";
@@ -59,19 +71,19 @@ const hasStayed = (state: MoveState): boolean =>
 
 /** True if Trunkline's migrations have proved that both hosts share the disks. */
 async function cameWithSharedDisks(
-  journal: Journal,
+  { journal, timeline }: History,
   { vm, host, readAt }: BackedUpVm,
   lastHost: HostName,
   hasArrived: boolean,
 ): Promise<boolean> {
   let place = lastHost;
   for (const { request, state, createdAt, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
-    if (changedAt < readAt) return false;
+    if (isBefore(timeline, changedAt, readAt)) return false;
     const mustExplain = hasArrived || place !== lastHost;
     // A migration that never began has checked nothing.
     if (mustExplain && !(await journal.transitions(request.id)).some(({ event }) => event?.kind === "start")) continue;
     // The definition was read on the target of a migration whose hosts failed before the VM was observed there.
-    if (request.source === place && request.target === host && createdAt < readAt)
+    if (request.source === place && request.target === host && isBefore(timeline, createdAt, readAt))
       return request.copyStorage === undefined;
     if (request.target !== place || (mustExplain && hasStayed(state))) continue;
     if (request.copyStorage !== undefined) return false;

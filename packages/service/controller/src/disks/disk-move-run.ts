@@ -2,6 +2,7 @@
 import { isDiskMoveAtSwitch, isDiskMoveCancellable, isDiskMoveOver, stepDiskMove } from "@trunkline/migration";
 import type { DiskMoveEffect, DiskMoveEvent } from "@trunkline/migration";
 import type { DiskMoveReport, MoveFailure } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { DiskCopyProgress, JournalDiskMove } from "@trunkline/ports";
 import { DiskCopyPace } from "./disk-copy-pace.ts";
 import { DiskEffects } from "./disk-move-effects.ts";
@@ -91,8 +92,7 @@ export class DiskMoveRun {
     const { request, steps, state } = this.move;
     const begun = steps.find(({ phase }) => phase === "copying");
     if (request.deadlineMs === undefined || begun === undefined || state.phase !== "copying") return;
-    const nowMs = Date.parse(this.#options.world.clock.timestamp());
-    if (nowMs - Date.parse(begun.at) < request.deadlineMs) return;
+    if (msSince(this.#options.world.clock, begun.at) < request.deadlineMs) return;
     const message = `the copy did not end within ${request.deadlineMs / 1_000} s. The VM still uses its old disk`;
     this.cancel({ code: "move.deadline", message });
   }

@@ -15,6 +15,7 @@ import type {
   StorageMove,
   StoragePlan,
 } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
@@ -138,10 +139,9 @@ export class StoragePlans {
 
   async #movedToday(): Promise<ReadonlySet<string>> {
     const { store, world } = this.#options;
-    const sinceMs = Date.parse(world.clock.timestamp()) - limits.diskCooldownMs;
     const moves = await store.disks.pageMoves({ limit: limits.recentMoves });
     const recent = moves.filter(
-      ({ state, changedAt }) => state.phase !== "refused" && Date.parse(changedAt) >= sinceMs,
+      ({ state, changedAt }) => state.phase !== "refused" && msSince(world.clock, changedAt) <= limits.diskCooldownMs,
     );
     return new Set(recent.map(({ request }) => `${request.vm} ${request.disk}`));
   }

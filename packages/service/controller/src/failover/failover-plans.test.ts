@@ -1,6 +1,6 @@
 /** The verdict is compared with the failover that follows it. */
 import { expect, it } from "vitest";
-import { assert, hostName } from "@trunkline/model";
+import { assert, hostName, calendar } from "@trunkline/model";
 import type { HostSpec } from "@trunkline/simulator";
 import { markRestored } from "@trunkline/store";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
@@ -238,7 +238,7 @@ it.each([[["the VM's TPM state is only on h1"]], [[]]])(
       const kept = await store.definitions.find(vm);
       assert(kept !== undefined, "the definition is stored");
       await store.definitions.put([{ ...kept, lacks }]);
-      const seen = new LastSeenTracker(store.definitions);
+      const seen = new LastSeenTracker(store.definitions, calendar);
       await seen.load();
       const options = {
         world: withKnowledge(world),

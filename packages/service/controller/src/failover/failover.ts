@@ -44,7 +44,7 @@ import { LeaseSetups } from "./lease-setup/lease-setups.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
-import { repeat, refuseManaged } from "@trunkline/ports";
+import { repeat, refuseManaged, timelineOf } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { FailoverPlans } from "./failover-plans.ts";
 import { HostBoots } from "./host-boots.ts";
@@ -74,7 +74,7 @@ export class Failover implements FailoverPlane {
   constructor(options: FailoverOptions) {
     this.#options = options;
     setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
-    const seen = new LastSeenTracker(options.store.definitions);
+    const seen = new LastSeenTracker(options.store.definitions, timelineOf(options.world.clock));
     this.#seen = seen;
     this.#boots = new HostBoots({ ...options, seen, restarts: () => this.#vms });
     const isBootVerified = (host: HostName): boolean => this.#boots.isVerified(host);

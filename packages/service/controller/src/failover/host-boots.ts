@@ -8,7 +8,7 @@
  */
 import { otherManager } from "@trunkline/migration";
 import type { HostBoot, HostName, LastSeenVm } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, msSince } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
@@ -140,7 +140,7 @@ export class HostBoots {
     if (before !== undefined && id !== undefined) return id !== before;
     if (this.isVerified(host)) return false;
     const { world } = this.#options;
-    const passedMs = Date.parse(world.clock.timestamp()) - Date.parse(seenAt);
+    const passedMs = msSince(world.clock, seenAt);
     const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
     const { uptimeMs = Infinity } = await world.hypervisor(host).survey(new Map(), bounded);
     return uptimeMs < passedMs;

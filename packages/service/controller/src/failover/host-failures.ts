@@ -19,6 +19,7 @@ import {
 import type { FailureAction, FailureStatus, LeaseVerdict } from "@trunkline/scheduler";
 import { TrunklineError, failoverTaskId, messageOf } from "@trunkline/model";
 import type { HostFailure, HostName, HostProtection, Snapshot, VmId, VmSummary } from "@trunkline/model";
+import { msSince, momentOf } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { whyNotFenced } from "./why-not-fenced.ts";
@@ -135,7 +136,7 @@ export class HostFailures {
       const answered = this.#answered.get(name);
       const isSameSilence = answered?.silentSince === reach.since;
       // The snapshot may be older than the answer. If the silence lasts, the host has failed after the answer.
-      if (isSameSilence && this.#passedMs(answered.at) < limits.staleSnapshotMs) continue;
+      if (isSameSilence && msSince(this.#options.world.clock, answered.at) < limits.staleSnapshotMs) continue;
       const begun = this.#begin(name);
       await intents.failures.put({ ...begun, silentSince: isSameSilence ? answered.at : reach.since });
       void this.#loop.reconcile(name);
@@ -271,10 +272,6 @@ export class HostFailures {
     return failure.phase === "emptied" ? { waitMs: failoverLimits.failureCooldownMs } : soon;
   }
 
-  #passedMs(since: string): number {
-    return Date.parse(this.#options.world.clock.timestamp()) - Date.parse(since);
-  }
-
   #answerCount(host: HostName): number {
     return this.#answerCounts.get(host) ?? 0;
   }
@@ -304,7 +301,7 @@ export class HostFailures {
     if (answers) enough.abort();
     const { word, life, lease } = answers ? whileAnswering : await (asked ?? ask());
     return {
-      at: world.clock.timestamp(),
+      ...momentOf(world.clock),
       automation: config.automation,
       answers,
       hasRestarted: answers && (await this.#hasRestarted(failure, running, signal)),

@@ -3,7 +3,7 @@ import { judgeLease, noLease } from "@trunkline/scheduler";
 import type { LeaseVerdict } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName, Snapshot } from "@trunkline/model";
-import { noShell, sharedLimits } from "@trunkline/ports";
+import { noShell, sharedLimits, msSince } from "@trunkline/ports";
 import type { LeaseManager, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { HostParts } from "../state/host-records.ts";
@@ -81,7 +81,7 @@ export class HostLeases {
     const up = snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : []));
     const readings = await this.#readingsOf(lease, up, signal);
     const observations = readings.flatMap(({ seen }) => seen.get(lease.number) ?? []);
-    const silentMs = Date.parse(this.#world.clock.timestamp()) - Date.parse(silentSince);
+    const silentMs = msSince(this.#world.clock, silentSince);
     return judgeLease(lease, observations, silentMs / 1_000);
   }
 

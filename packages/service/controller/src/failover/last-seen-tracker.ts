@@ -1,8 +1,9 @@
 /** Stores where each VM was last observed, because the controller may start after a host has failed. */
-import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { isBefore } from "@trunkline/model";
+import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation, Timeline } from "@trunkline/model";
 import type { Definitions } from "@trunkline/ports";
 import { areAsKnown, areAsListed, seenSince, withSecondCopies, withoutEarlierHosts } from "./last-seen.ts";
-import { afterHostWentDown, msBetween, ran, settledStops } from "./stops.ts";
+import { afterHostWentDown, ran, settledStops } from "./stops.ts";
 import type { HeardEnd, StopFacts } from "./stops.ts";
 
 const limits = {
@@ -12,6 +13,7 @@ const limits = {
 
 export class LastSeenTracker {
   readonly #store: Definitions;
+  readonly #timeline: Timeline;
   readonly #known = new Map<VmId, LastSeenVm>();
   /** Times of arrival of VMs that the last snapshot may still show on another host. */
   readonly #cameAt = new Map<VmId, string>();
@@ -24,7 +26,8 @@ export class LastSeenTracker {
   /** VM list of the last snapshot without changes. Undefined after any other change. */
   #listed: readonly VmObservation[] | undefined;
 
-  constructor(store: Definitions) {
+  constructor(store: Definitions, timeline: Timeline) {
+    this.#timeline = timeline;
     this.#store = store;
   }
 
@@ -63,8 +66,8 @@ export class LastSeenTracker {
     else this.#ends.set(vm, end);
   }
 
-  async settleStops(facts: Omit<StopFacts, "records" | "ends">): Promise<void> {
-    const changed = settledStops({ ...facts, records: this.all(), ends: this.#ends });
+  async settleStops(facts: Omit<StopFacts, "records" | "ends" | "timeline">): Promise<void> {
+    const changed = settledStops({ ...facts, records: this.all(), ends: this.#ends, timeline: this.#timeline });
     if (changed.length > 0) await this.#putStops(changed);
   }
 
@@ -80,24 +83,25 @@ export class LastSeenTracker {
     const noted = `${snapshot.sequence} ${failing.size} ${between.size}`;
     if (noted === this.#noted) return;
     if (this.#cameAt.size > 0 || !this.#isKnown(snapshot.vms)) {
-      const before = { known: this.#known, cameAt: this.#cameAt, ends: this.#ends };
+      const before = { known: this.#known, cameAt: this.#cameAt, ends: this.#ends, timeline: this.#timeline };
       const { changed, gone } = seenSince({ snapshot, failing, between, ...before });
       if (changed.length > 0) await this.#putStops(changed);
       if (gone.length > 0) await this.#remove(gone);
     }
     const explained = withoutEarlierHosts(this.all(), snapshot);
     if (explained.length > 0) await this.put(explained);
-    const doubled = withSecondCopies(this.all(), snapshot);
+    const doubled = withSecondCopies(this.all(), snapshot, this.#timeline);
     if (doubled.length > 0) await this.put(doubled);
     for (const { name, reach } of snapshot.hosts)
       if (reach.kind === "unreachable") this.#returning.add(name);
       else if (reach.kind === "up" && !failing.has(name) && this.#returning.delete(name)) this.#version += 1;
     for (const [vm, { host, at }] of this.#ends) {
       const observedAt = snapshot.hosts.find(({ name }) => name === host)?.observedAt ?? at;
-      if (!between.has(vm) && msBetween(at, observedAt) >= limits.endMs) this.#ends.delete(vm);
+      if (!between.has(vm) && this.#timeline.msBetween(at, observedAt) >= limits.endMs) this.#ends.delete(vm);
     }
     const observed = snapshot.hosts.flatMap(({ reach, observedAt }) => (reach.kind === "up" ? [observedAt ?? ""] : []));
-    for (const [vm, at] of this.#cameAt) if (observed.every((time) => time > at)) this.#cameAt.delete(vm);
+    for (const [vm, at] of this.#cameAt)
+      if (observed.every((time) => isBefore(this.#timeline, at, time))) this.#cameAt.delete(vm);
     this.#noted = noted;
   }
 

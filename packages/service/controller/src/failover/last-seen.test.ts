@@ -1,4 +1,4 @@
-import { hostName, vmId } from "@trunkline/model";
+import { hostName, vmId, calendar } from "@trunkline/model";
 import type { HostName, HostObservation, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { areAsKnown, areAsListed, seenSince } from "./last-seen.ts";
@@ -41,6 +41,7 @@ function after(
   );
   const before = was === undefined ? [] : [{ ...copy(was), startsWithHost: true, hostStartsIt: false } as LastSeenVm];
   const { changed, gone } = seenSince({
+    timeline: calendar,
     snapshot: { hosts, vms: copies } as unknown as Snapshot,
     known: new Map(before.map((known) => [known.id, known])),
     failing: new Set([...silent, ...failing]),

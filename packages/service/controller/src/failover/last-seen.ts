@@ -1,10 +1,11 @@
 /** Determines where each VM was last observed, whether it ran, and why it has stopped. Pure. */
-import { vmSummaryOf } from "@trunkline/model";
-import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { afterStop, isStartingUp, msBetween, ran, stopLimits, stoppedBy } from "./stops.ts";
+import { vmSummaryOf, isBefore } from "@trunkline/model";
+import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation, Timeline, Moment } from "@trunkline/model";
+import { afterStop, isStartingUp, ran, stopLimits, stoppedBy } from "./stops.ts";
 import type { HeardEnd } from "./stops.ts";
 
 export interface SeenBefore {
+  readonly timeline: Timeline;
   readonly snapshot: Snapshot;
   readonly known: ReadonlyMap<VmId, LastSeenVm>;
   /** Hosts that are failing or have just returned. The records of their VMs must be kept. */
@@ -22,11 +23,11 @@ export interface SeenChanges {
   readonly gone: readonly VmId[];
 }
 
-export function seenSince({ snapshot, known, failing, between, cameAt, ends }: SeenBefore): SeenChanges {
+export function seenSince({ snapshot, known, failing, between, cameAt, ends, timeline }: SeenBefore): SeenChanges {
   const up = new Set(snapshot.hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
   const isOutdated = (id: VmId, observedAt: string | null | undefined): boolean => {
     const at = cameAt.get(id);
-    return at !== undefined && (observedAt ?? "") <= at;
+    return at !== undefined && !isBefore(timeline, at, observedAt ?? at);
   };
   const asBefore = new Set<VmId>();
   const copies = new Map<VmId, VmObservation[]>();
@@ -59,7 +60,7 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
     if (copy === undefined) continue;
     // A transient VM leaves nothing behind when it stops. A stopped copy on another host is an old definition.
     if (before?.persistent === false && copy.power === "shutoff" && copy.host !== before.host) {
-      const ended = withoutCopy(before, ends.get(id), snapshot.takenAt);
+      const ended = withoutCopy(before, ends.get(id), { at: snapshot.takenAt, timeline });
       if (ended !== undefined && ended !== before) changed.push(ended);
       if (ended !== undefined) continue;
     }
@@ -67,13 +68,13 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
     const mayRunOn =
       before !== undefined && ran(before) && !up.has(before.host) && !between.has(id) ? before.host : undefined;
     const earlierHost = before?.earlierHost ?? mayRunOn;
-    const seen = seenOf(copy, before, ends.get(id));
+    const seen = seenOf(copy, before, ends.get(id), timeline);
     changed.push(earlierHost === undefined || earlierHost === copy.host ? seen : { ...seen, earlierHost });
   }
   const gone: VmId[] = [];
   for (const [id, vm] of known) {
     if (asBefore.has(id) || copies.has(id) || isOpen(vm)) continue;
-    const ended = withoutCopy(vm, ends.get(id), snapshot.takenAt);
+    const ended = withoutCopy(vm, ends.get(id), { at: snapshot.takenAt, timeline });
     if (ended === undefined) gone.push(id);
     else if (ended !== vm) changed.push(ended);
   }
@@ -81,13 +82,13 @@ export function seenSince({ snapshot, known, failing, between, cameAt, ends }: S
 }
 
 /** Returns the record of a VM that its host no longer lists. Undefined if somebody has deleted or moved the VM. */
-function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined, at: string): LastSeenVm | undefined {
+function withoutCopy(before: LastSeenVm, end: HeardEnd | undefined, { at, timeline }: Moment): LastSeenVm | undefined {
   if (before.isMissing === true) return ran(before) ? { ...before, power: "shutoff", reason: "other" } : before;
   if (before.persistent) return undefined;
   const { host, stop = { cause: "orderly", host, at } } = before;
   // Without an event, the stop counts as planned once the host has stayed up, like a guest's shutdown.
   const unheard = { ...before, power: "shutoff", reason: "other", stop } as const;
-  const after = !ran(before) ? before : end?.host === host ? stoppedBy(before, end) : unheard;
+  const after = !ran(before) ? before : end?.host === host ? stoppedBy(before, end, timeline) : unheard;
   return after.stop === undefined ? undefined : after;
 }
 
@@ -103,7 +104,11 @@ export function withoutEarlierHosts(records: readonly LastSeenVm[], { hosts, vms
 }
 
 /** Returns the records that have got a paused second copy, or whose two copies a person has sorted out. */
-export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }: Snapshot): readonly LastSeenVm[] {
+export function withSecondCopies(
+  records: readonly LastSeenVm[],
+  { hosts, vms }: Snapshot,
+  timeline: Timeline,
+): readonly LastSeenVm[] {
   const isPaused = ({ power, reason }: VmObservation): boolean => power === "paused" && reason === "user";
   if (!vms.some(isPaused) && records.every(({ secondCopy }) => secondCopy === undefined)) return [];
   const observed = Map.groupBy(
@@ -132,7 +137,7 @@ export function withSecondCopies(records: readonly LastSeenVm[], { hosts, vms }:
     const hasStayedUp =
       home !== undefined &&
       stoppedAt !== undefined &&
-      msBetween(stoppedAt, home.observedAt) >= (isBusy ? stopLimits.busyHostMs : stopLimits.emptyHostMs);
+      timeline.msBetween(stoppedAt, home.observedAt) >= (isBusy ? stopLimits.busyHostMs : stopLimits.emptyHostMs);
     if (isGone || home?.reason === "destroyed" || hasStayedUp) return [{ ...record, secondCopy: undefined }];
     return stoppedAt === known.stoppedAt ? [] : [{ ...record, secondCopy: { ...known, stoppedAt } }];
   });
@@ -175,21 +180,31 @@ function copyThatCounts(
 /** True if the VM is expected to run after a boot of its host. */
 export const shouldRun = (vm: LastSeenVm): boolean => ran(vm) || vm.startsWithHost || vm.stop !== undefined;
 
-function stopOf(vm: VmObservation, before: LastSeenVm, end: HeardEnd | undefined): Partial<LastSeenVm> {
+function stopOf(
+  vm: VmObservation,
+  before: LastSeenVm,
+  end: HeardEnd | undefined,
+  timeline: Timeline,
+): Partial<LastSeenVm> {
   const { stop, crashes, stopRequestedAt } = before;
   if (isStartingUp(vm)) return { stop, crashes };
   if (vm.power !== "shutoff") return { crashes, stopRequestedAt };
   // Only the VM's own host counts, because another host may give the reason of an earlier run.
   const own = { host: before.host, at: vm.observedAt };
   const isHeard = end?.host === before.host || end?.host === vm.host;
-  const after = afterStop(before, { ...own, reason: isHeard ? end.reason : vm.reason });
+  const after = afterStop(before, { ...own, reason: isHeard ? end.reason : vm.reason }, timeline);
   // Somebody has moved the stopped VM, so its old host did not stop it.
   return after.stop?.cause === "orderly" && vm.host !== before.host ? { ...after, stop: undefined } : after;
 }
 
-const seenOf = (vm: VmObservation, before: LastSeenVm | undefined, end: HeardEnd | undefined): LastSeenVm => ({
+const seenOf = (
+  vm: VmObservation,
+  before: LastSeenVm | undefined,
+  end: HeardEnd | undefined,
+  timeline: Timeline,
+): LastSeenVm => ({
   ...vmSummaryOf(vm),
-  ...(before && { ...stopOf(vm, before, end), endedCopy: before.endedCopy, secondCopy: before.secondCopy }),
+  ...(before && { ...stopOf(vm, before, end, timeline), endedCopy: before.endedCopy, secondCopy: before.secondCopy }),
   vcpus: vm.vcpus,
   startsWithHost: before?.startsWithHost ?? false,
   // A migration may have copied autostart, until the new host is asked. A transient VM cannot have autostart.

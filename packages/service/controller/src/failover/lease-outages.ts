@@ -8,6 +8,7 @@
 import { isOverdue, leasesToRelease, spreadSample } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { LeaseManager, ServiceLog } from "@trunkline/ports";
 import type { HostParts } from "../state/host-records.ts";
 import type { HostLeases, LeaseWorld } from "./host-leases.ts";
@@ -125,7 +126,7 @@ export class LeaseOutages {
       if (isUsed) await this.#change(host, async (manager) => await manager.release(signal), signal);
       return;
     }
-    if (Date.parse(world.clock.timestamp()) - Date.parse(releasedAt) < limits.leastReleasedMs) return;
+    if (msSince(world.clock, releasedAt) < limits.leastReleasedMs) return;
     if (found === null) {
       const nowMs = world.clock.nowMs();
       if (nowMs - (this.#joinedMs.get(host) ?? -Infinity) < limits.joinAgainMs) return;

@@ -129,7 +129,7 @@ it.each<[MoveState, boolean, boolean]>([
   [{ phase: "refused", failure }, false, false],
   [completed, false, false],
 ])("a migration that ended as %j (begun: %s) explains the VM on its target: %s", async (state, hasBegun, explains) => {
-  await phasesOf(async ({ cluster, store }) => {
+  await phasesOf(async ({ cluster, store, world }) => {
     const kept = await store.definitions.find(cluster.vm("web1").id);
     assert(kept !== undefined, "the definition is stored");
     const id = moveId("2a4831a6-3ad6-407c-9757-5d7b4df44b6c");
@@ -151,20 +151,24 @@ it.each<[MoveState, boolean, boolean]>([
       { phase: "queued", driver: "client" },
     );
     await store.journal.append(id, { kind: hasBegun ? "start" : "already-there" }, state);
-    expect((await whyNotElsewhere(store, kept, h2)) ?? "allowed").toContain(explains ? "allowed" : "last read on h1");
+    expect((await whyNotElsewhere({ store, world }, kept, h2)) ?? "allowed").toContain(
+      explains ? "allowed" : "last read on h1",
+    );
   });
 });
 
 it("the old image on shared storage is not started after a migration has copied it to another folder", async () => {
   await phasesOf(
-    async ({ cluster, clock, service, store }) => {
+    async ({ cluster, clock, service, store, world }) => {
       const { id } = cluster.vm("web1");
       const before = await store.definitions.find(id);
       assert(before !== undefined, "the definition is stored");
       await service.moves.request({ ...defaultMoveOptions, vm: id, target: h2, storage: [{ to: "other" }] }, "ann");
-      expect(await whyNotElsewhere(store, before, h1)).toBeNull();
+      expect(await whyNotElsewhere({ store, world }, before, h1)).toBeNull();
       await clock.sleep(300_000, never);
-      expect(await whyNotElsewhere(store, before, h1)).toContain("was copied to /srv/other/web1.qcow2 on h2");
+      expect(await whyNotElsewhere({ store, world }, before, h1)).toContain(
+        "was copied to /srv/other/web1.qcow2 on h2",
+      );
       cluster.turnOff(h2);
       await clock.sleep(120_000, never);
       expect(cluster.runningOn("web1")).toHaveLength(1);

@@ -3,8 +3,8 @@
  * or the whole site may be shutting down, and the VM would then be chased from host to host. Pure.
  */
 import { commandLine } from "@trunkline/model";
-import type { HostBoot, HostFailure, HostName, LastSeenVm, Snapshot, VmRestart } from "@trunkline/model";
-import { isOrderly, msBetween } from "./stops.ts";
+import type { HostBoot, HostFailure, HostName, LastSeenVm, Snapshot, VmRestart, Moment } from "@trunkline/model";
+import { isOrderly } from "./stops.ts";
 
 const limits = {
   /** Time without a shutdown or boot of any host. The hosts of a site react to a UPS within this time. */
@@ -13,8 +13,7 @@ const limits = {
   longestMs: 600_000,
 } as const;
 
-export interface ShutdownFacts {
-  readonly at: string;
+export interface ShutdownFacts extends Moment {
   readonly snapshot: Snapshot;
   readonly records: readonly LastSeenVm[];
   readonly failures: readonly HostFailure[];
@@ -24,7 +23,7 @@ export interface ShutdownFacts {
 
 /** @returns the reason for waiting, or null. */
 export function whyWaitAfterShutdown(restart: VmRestart, vm: LastSeenVm, facts: ShutdownFacts): string | null {
-  const { at, snapshot, records, failures, boots, isOffByOrder } = facts;
+  const { at, timeline, snapshot, records, failures, boots, isOffByOrder } = facts;
   const failure = failures.find(({ host }) => host === restart.from);
   const isWanted = restart.isRetried === true || failure?.proof?.by === "person";
   if (vm.power !== "shutoff" || failure === undefined || isWanted) return null;
@@ -38,8 +37,8 @@ export function whyWaitAfterShutdown(restart: VmRestart, vm: LastSeenVm, facts: 
     ...boots.flatMap(({ bootedAt }) => bootedAt ?? []),
     ...records.filter(isOrderly).map(({ stop }) => stop.at),
   ];
-  const isQuiet = changes.every((time) => msBetween(time, at) >= limits.quietMs);
-  return isQuiet || msBetween(restart.since, at) >= limits.longestMs
+  const isQuiet = changes.every((time) => timeline.msBetween(time, at) >= limits.quietMs);
+  return isQuiet || timeline.msBetween(restart.since, at) >= limits.longestMs
     ? null
     : `${restart.from} has shut down and may return, so the VM waits until no host has shut down or booted for ${limits.quietMs / 1_000} s. ${now}`;
 }

@@ -37,7 +37,7 @@ interface HeldQuestion extends Pick<VmRestart, "vm" | "from" | "despiteAutostart
 
 /** Returns the problem that a person must solve first, or null. */
 export async function whyHeld(
-  { store, seen, starters }: Pick<VmRestartsOptions, "store" | "seen" | "starters">,
+  { store, world, seen, starters }: Pick<VmRestartsOptions, "store" | "world" | "seen" | "starters">,
   { vm, from, despiteAutostart, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
   const kept = await findDefinitionBackup(store, vm);
@@ -46,7 +46,7 @@ export async function whyHeld(
   // The host may have gone down before the definition was read again.
   const known = seen.get(vm);
   if (known?.stop !== undefined && known.reason === "saved") return savedMemoryText(known.host);
-  const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
+  const unverified = await whyNotNewest({ store, world, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
   if (despiteAutostart === true) return null;
   return isStartedByHost(kept, known) ? duplicateRisk(from) : starters.whyHeld(from, known);
@@ -161,7 +161,7 @@ export async function whyNotRestart(
     if (!hasThem) return kept.lacks.join("; ");
   }
   return (
-    (await whyNotElsewhere(store, kept, known?.host ?? from, oldCopies)) ??
+    (await whyNotElsewhere({ store, world }, kept, known?.host ?? from, oldCopies)) ??
     (await whyNotOnTarget(options, backup, signal)) ??
     (kept.description === undefined
       ? noDefinition
@@ -187,13 +187,13 @@ const missingText = ({ host, name }: LastSeenVm): string =>
  * A VM that was migrating to the failed host may not have arrived, so the definition must be the newest for both hosts.
  */
 async function whyNotNewest(
-  { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
+  { store, world, seen }: Pick<VmRestartsOptions, "store" | "world" | "seen">,
   kept: BackedUpVm,
   { vm, from, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
-  const why = await whyNotElsewhere(store, kept, from, oldCopies);
+  const why = await whyNotElsewhere({ store, world }, kept, from, oldCopies);
   const lastHost = seen.get(vm)?.host ?? from;
-  return why === null || lastHost === from ? why : await whyNotElsewhere(store, kept, lastHost, oldCopies);
+  return why === null || lastHost === from ? why : await whyNotElsewhere({ store, world }, kept, lastHost, oldCopies);
 }
 
 const refused = (why: string): RestartStatus["outcome"] => ({ why, isLocked: false });

@@ -4,7 +4,17 @@
  * A host that shuts down first shuts its guests down, which looks like their own decision. So an orderly stop counts as
  * planned only after the host has stayed up for a while. Otherwise the stop belongs to the failure of the host.
  */
-import type { HostName, HostObservation, LastSeenVm, PowerReason, VmId, VmStop, VmSummary } from "@trunkline/model";
+import { isBefore } from "@trunkline/model";
+import type {
+  HostName,
+  HostObservation,
+  LastSeenVm,
+  PowerReason,
+  VmId,
+  VmStop,
+  VmSummary,
+  Timeline,
+} from "@trunkline/model";
 
 export const stopLimits = {
   /** Time that a host without running VMs must stay up after the last orderly stop. */
@@ -50,7 +60,11 @@ const causes: Partial<Record<PowerReason, VmStop["cause"] | "planned">> = {
 export const isCrashed = ({ reason }: Pick<VmSummary, "reason">): boolean => causes[reason] === "crash";
 
 /** Returns the cause of the stop and the recent crashes of a VM that is now off. */
-export function afterStop(before: LastSeenVm, { host, reason, at }: HeardEnd): Pick<LastSeenVm, "stop" | "crashes"> {
+export function afterStop(
+  before: LastSeenVm,
+  { host, reason, at }: HeardEnd,
+  timeline: Timeline,
+): Pick<LastSeenVm, "stop" | "crashes"> {
   const { stop, crashes } = before;
   // A failed start is not a new stop or crash.
   if (!ran(before) || isStartingUp(before) || stop !== undefined) return { stop, crashes };
@@ -58,19 +72,20 @@ export function afterStop(before: LastSeenVm, { host, reason, at }: HeardEnd): P
   const cause = causes[reason] ?? "unknown";
   if (cause === "planned") return { stop: undefined, crashes };
   if (cause !== "crash") return { stop: { cause, host, at }, crashes };
-  const recent = (crashes ?? []).filter((time) => msBetween(time, at) < stopLimits.crashWindowMs);
+  const recent = (crashes ?? []).filter((time) => timeline.msBetween(time, at) < stopLimits.crashWindowMs);
   return { stop: { cause, host, at }, crashes: [...recent, at].slice(-(stopLimits.crashRestarts + 1)) };
 }
 
-export const stoppedBy = (before: LastSeenVm, end: HeardEnd): LastSeenVm => ({
+export const stoppedBy = (before: LastSeenVm, end: HeardEnd, timeline: Timeline): LastSeenVm => ({
   ...before,
-  ...afterStop(before, end),
+  ...afterStop(before, end, timeline),
   power: "shutoff",
   reason: end.reason,
   stopRequestedAt: undefined,
 });
 
 export interface StopFacts {
+  readonly timeline: Timeline;
   readonly records: readonly LastSeenVm[];
   readonly hosts: readonly HostObservation[];
   readonly ends: ReadonlyMap<VmId, HeardEnd>;
@@ -84,6 +99,7 @@ export interface StopFacts {
 
 /** Returns the records that change with time, or by an event after which the host has not answered again. */
 export function settledStops({
+  timeline,
   records,
   hosts,
   ends,
@@ -98,16 +114,17 @@ export function settledStops({
     const own = byHost.get(host.name) ?? [];
     const { observedAt } = host;
     const isUp = host.reach.kind === "up" && !failing.has(host.name);
-    const ageMs = (at: string): number => (isUp && observedAt !== null ? msBetween(at, observedAt) : 0);
+    const ageMs = (at: string): number => (isUp && observedAt !== null ? timeline.msBetween(at, observedAt) : 0);
     const quietMs = own.some(ran) ? stopLimits.busyHostMs : stopLimits.emptyHostMs;
     const hasStayedUp = own.filter(isOrderly).every(({ stop }) => ageMs(stop.at) >= quietMs);
     const since = takenDownSince(host);
     // Maintenance for a host that has already gone down says nothing about its VMs.
-    const isTakenDown = since !== undefined && (host.reach.kind !== "unreachable" || since < host.reach.since);
+    const isTakenDown =
+      since !== undefined && (host.reach.kind !== "unreachable" || isBefore(timeline, since, host.reach.since));
     return own.flatMap((vm): readonly LastSeenVm[] => {
       const end = ends.get(vm.id);
       if (host.reach.kind === "unreachable" && end?.host === vm.host && ran(vm) && !between.has(vm.id))
-        return [stoppedBy(vm, end)];
+        return [stoppedBy(vm, end, timeline)];
       // The VM was started and killed between two updates of its record.
       if (
         end?.reason === "crashed" &&
@@ -116,7 +133,7 @@ export function settledStops({
         vm.stop?.cause !== "crash" &&
         ageMs(end.at) > 0
       )
-        return [stoppedBy({ ...vm, power: "running", reason: "booted", stop: undefined }, end)];
+        return [stoppedBy({ ...vm, power: "running", reason: "booted", stop: undefined }, end, timeline)];
       if (isOrderly(vm) && (hasStayedUp || isTakenDown || ageMs(vm.stop.at) >= stopLimits.shutdownMs))
         return [{ ...vm, stop: undefined }];
       if (vm.stopRequestedAt !== undefined && ageMs(vm.stopRequestedAt) >= stopLimits.requestMs)
@@ -153,8 +170,6 @@ export const mayRestartAfterCrash = ({ stop, host, persistent, crashes = [] }: L
   persistent && stop?.cause === "crash" && stop.host === host && crashes.length <= stopLimits.crashRestarts;
 
 export const isOrderly = (vm: LastSeenVm): vm is LastSeenVm & { readonly stop: VmStop } => vm.stop?.cause === "orderly";
-
-export const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);
 
 /**
  * Matches a copy that a broken migration has left paused. Its memory is outdated if the VM continued on another host.

@@ -23,8 +23,11 @@ import {
   powerTimeoutMs,
   remembered,
   TrunklineError,
+  isBefore,
+  timestampAfter,
 } from "@trunkline/model";
 import type { HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
+import { momentOf, timelineOf } from "@trunkline/ports";
 import { observationOf, shouldRun } from "./last-seen.ts";
 import { OldCopies } from "./old-copies.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
@@ -90,7 +93,7 @@ export class VmRestarts {
     const { intents, world } = this.#options;
     const at = world.clock.timestamp();
     const begun = beginRestart({ vm, name, memoryMiB, from }, at);
-    const notBefore = new Date(Date.parse(at) + stopLimits.crashPauseMs).toISOString();
+    const notBefore = timestampAfter(at, stopLimits.crashPauseMs);
     const oldCopies = intents.restarts.get(vm)?.oldCopies ?? [];
     await this.#put({ ...begun, afterCrash: true, notBefore, oldCopies, why: "it was killed or has crashed" });
   }
@@ -119,13 +122,13 @@ export class VmRestarts {
     if (restart === undefined) return false;
     // A later migration has brought the VM back to this host, so it has failed again.
     const isBack = restart.target !== host && this.#options.seen.get(vm)?.host === host;
+    const isAfterFailure = isBefore(timelineOf(this.#options.world.clock), silentSince, restart.since);
     // The VM was restarted on this host, which then failed again.
-    const ranHere = restart.target === host && restart.since <= silentSince;
+    const ranHere = restart.target === host && !isAfterFailure;
     if (restart.phase === "running" && (isBack || ranHere)) return false;
     const isOfHost = restart.from === host || restart.oldCopies.includes(host);
     // The snapshot may not show the new host of a VM that was just started.
-    const hasStarted =
-      restart.phase === "running" && (isOfHost || (restart.target !== host && restart.since > silentSince));
+    const hasStarted = restart.phase === "running" && (isOfHost || (restart.target !== host && isAfterFailure));
     return isWaiting(restart) || restart.phase === "held" || hasStarted;
   }
 
@@ -287,7 +290,7 @@ export class VmRestarts {
     const seenOn = isRunning(elsewhere) ? last : runningOn(this.#options, vm, undefined);
     const isStarting = there?.kind === "present" && there.job !== "migration-in" && isStartingUp(there);
     return {
-      at: world.clock.timestamp(),
+      ...momentOf(world.clock),
       automation: config.automation,
       home: isOff(from)
         ? "off"
@@ -328,15 +331,20 @@ export class VmRestarts {
 
   /** libvirt forgets at a boot why its VMs have stopped. */
   #hasBooted({ vm, from }: VmRestart): boolean {
-    const { intents, seen, isBootVerified } = this.#options;
+    const { world, intents, seen, isBootVerified } = this.#options;
     const [bootedAt, stop] = [intents.boots.get(from)?.bootedAt, seen.get(vm)?.stop];
-    return isBootVerified(from) && bootedAt !== undefined && stop !== undefined && bootedAt >= stop.at;
+    return (
+      isBootVerified(from) &&
+      bootedAt !== undefined &&
+      stop !== undefined &&
+      !isBefore(timelineOf(world.clock), bootedAt, stop.at)
+    );
   }
 
   #whyAwaitsHome(restart: VmRestart, known: LastSeenVm): string | null {
     const { world, snapshot, seen, intents, isOffByOrder } = this.#options;
     const stored = { records: seen.all(), failures: intents.failures.all(), boots: intents.boots.all() };
-    const facts = { at: world.clock.timestamp(), snapshot: snapshot(), isOffByOrder, ...stored };
+    const facts = { ...momentOf(world.clock), snapshot: snapshot(), isOffByOrder, ...stored };
     return whyWaitAfterShutdown(restart, known, facts);
   }
 

@@ -1,4 +1,5 @@
 /** libvirt does not report reboots of its host. */
+import { msSince } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { HostName } from "@trunkline/model";
 
@@ -11,5 +12,5 @@ export async function hasStartedSince(
 ): Promise<boolean | null> {
   const uptime = await world.system(host)?.uptimeS(signal);
   if (uptime?.known !== true) return null;
-  return uptime.value * 1_000 < Date.parse(world.clock.timestamp()) - Date.parse(since);
+  return uptime.value * 1_000 < msSince(world.clock, since);
 }

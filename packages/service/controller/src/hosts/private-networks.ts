@@ -2,6 +2,7 @@
 import { lacksUplink, unknown, known } from "@trunkline/migration";
 import { holdsMemory } from "@trunkline/model";
 import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { HostLink } from "@trunkline/ports";
 import { privateNetworkRule } from "@trunkline/scheduler";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -35,7 +36,7 @@ export class PrivateNetworks {
   async read(snapshot: Snapshot): Promise<void> {
     const { knowledge, clock } = this.#world;
     const isOld = (host: HostName): boolean =>
-      !(Date.parse(clock.timestamp()) - Date.parse(knowledge.readings.get(host)?.readAt ?? "") < limits.freshMs);
+      !(msSince(clock, knowledge.readings.get(host)?.readAt ?? "") < limits.freshMs);
     const groups = [...this.#candidates(snapshot).values()].filter((vms) => vms.length > 1);
     const used = new Set(groups.flat().map(({ host }) => host));
     await Promise.all(

@@ -15,6 +15,7 @@ import type {
   TrafficHistory,
   VmId,
 } from "@trunkline/model";
+import { momentOf } from "@trunkline/ports";
 import type { Clock, DeviceReading, HostLink, World } from "@trunkline/ports";
 import { NetworkRecord } from "./network-record.ts";
 import { RecentMap } from "./recent-map.ts";
@@ -55,7 +56,7 @@ export class Knowledge {
   readonly hostNetworks = new Map<HostName, { readonly atMs: number; readonly network: HostNetwork }>();
   /** The last complete reading of each host's bridges. A restart compares its target with that of the failed host. */
   readonly bridges = new Map<HostName, HostNetworking>();
-  readonly networks = new NetworkRecord();
+  readonly networks: NetworkRecord;
   readonly silent = new SilentHosts();
   /** The settings of hosts that the migrations of an evacuation or a batch have read, by its task. */
   readonly settingsOfTasks = new RecentMap<SettingsReadings>();
@@ -77,6 +78,7 @@ export class Knowledge {
 
   constructor(clock: Clock, settings?: FabricSettings) {
     this.#clock = clock;
+    this.networks = new NetworkRecord(momentOf(clock));
     this.#learned = { settings };
   }
 

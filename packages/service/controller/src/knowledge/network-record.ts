@@ -1,8 +1,15 @@
 /** The one record of which network reaches which host. `reachOf` answers from it, and `withObservation` changes it. */
 import { lossesAmong, newestOf, reachOf, withObservation } from "@trunkline/migration";
-import type { EarlierChecks, KeptTest, Observation, ObservedNetworks, ReachQuestion } from "@trunkline/migration";
-import { remembered } from "@trunkline/model";
-import type { HostName, VmId } from "@trunkline/model";
+import type {
+  EarlierChecks,
+  KeptTest,
+  Observation,
+  ObservedNetworks,
+  ReachQuestion,
+  RecordedObservation,
+} from "@trunkline/migration";
+import { remembered, isBefore } from "@trunkline/model";
+import type { HostName, VmId, Moment, Timeline } from "@trunkline/model";
 import { Signal } from "../concurrency/signal.ts";
 
 const limits = {
@@ -24,8 +31,14 @@ const noNetwork = "";
 export class NetworkRecord implements ObservedNetworks {
   /** Emits when a network goes missing at a host, or comes back. */
   readonly changed = new Signal<void>();
-  readonly #hosts = new Map<HostName, Map<string, readonly Observation[]>>();
+  readonly #hosts = new Map<HostName, Map<string, readonly RecordedObservation[]>>();
+  readonly timeline: Timeline;
+  readonly #startedAt: string;
   #version = 0;
+
+  constructor({ at, timeline }: Moment) {
+    [this.timeline, this.#startedAt] = [timeline, at];
+  }
 
   /** Counts the changes. Results that depend on the record are outdated by each one. */
   get version(): number {
@@ -46,13 +59,15 @@ export class NetworkRecord implements ObservedNetworks {
   }
 
   add(observations: readonly Observation[]): void {
-    this.#change(observations.map((news) => [news.host, news.network, (cell) => withObservation(cell, news)]));
+    this.#change(
+      observations.map((news) => [news.host, news.network, (cell) => withObservation(cell, this.#recorded(news))]),
+    );
   }
 
   /** Forgets networks that nobody tests any more, because their losses could never end. */
   forgetUnused(host: HostName, used: ReadonlySet<string>, before: string): void {
     const stays = ({ by, testedAt }: Observation): boolean =>
-      by === "check" || ((by === "vm" || by === "hosts") && testedAt >= before);
+      by === "check" || ((by === "vm" || by === "hosts") && !isBefore(this.timeline, testedAt, before));
     const unused = [...(this.#hosts.get(host)?.keys() ?? [])].filter((network) => !used.has(network));
     this.#change(unused.map((network) => [host, network, (cell) => cell.filter(stays)]));
   }
@@ -80,7 +95,9 @@ export class NetworkRecord implements ObservedNetworks {
     this.#change(
       [...networks, noNetwork].map((network, at) => {
         const own = network === noNetwork && at > 0 ? [] : checks;
-        const blocks = own.map((result) => ({ ...about, network, message: "", check: { purpose, result } }));
+        const blocks = own.map((result) =>
+          this.#recorded({ ...about, network, message: "", check: { purpose, result } }),
+        );
         return [host, network, (cell) => [...cell.filter((one) => !isOf(checked, one)), ...blocks]];
       }),
     );
@@ -92,10 +109,14 @@ export class NetworkRecord implements ObservedNetworks {
       .flatMap((cell) =>
         cell.filter(({ state, by, tag }) => state === "missing" && by !== "ports" && tag === undefined),
       )
-      .map(({ test: _test, ...loss }) => loss);
+      .map(({ test: _test, order: _order, ...loss }) => loss);
   }
 
-  #cell(host: HostName, network: string): readonly Observation[] {
+  #recorded(observation: Observation): RecordedObservation {
+    return { ...observation, order: this.timeline.msBetween(this.#startedAt, observation.testedAt) };
+  }
+
+  #cell(host: HostName, network: string): readonly RecordedObservation[] {
     return this.#hosts.get(host)?.get(network) ?? [];
   }
 
@@ -104,7 +125,7 @@ export class NetworkRecord implements ObservedNetworks {
     for (const [host, network, change] of changes) {
       const before = this.#cell(host, network);
       const after = bounded(change(before));
-      const cells = remembered(this.#hosts, host, () => new Map<string, readonly Observation[]>());
+      const cells = remembered(this.#hosts, host, () => new Map<string, readonly RecordedObservation[]>());
       if (after.length === 0) cells.delete(network);
       else cells.set(network, after);
       hasChanged ||= after !== before && gapsText(after) !== gapsText(before);
@@ -115,18 +136,18 @@ export class NetworkRecord implements ObservedNetworks {
   }
 }
 
-type CellChange = (cell: readonly Observation[]) => readonly Observation[];
+type CellChange = (cell: readonly RecordedObservation[]) => readonly RecordedObservation[];
 
 const isOf = ({ vm, purpose }: CheckedVm, one: Observation): boolean => one.vm === vm && one.check?.purpose === purpose;
 
-function bounded(cell: readonly Observation[]): readonly Observation[] {
+function bounded(cell: readonly RecordedObservation[]): readonly RecordedObservation[] {
   if (cell.length <= limits.observations) return cell;
   const oldest = cell.find(({ state }) => state !== "missing") ?? cell.find(({ by }) => by === "check");
   return cell.filter((one) => one !== oldest);
 }
 
 /** A further witness of a known gap changes no decision, unless it is certain where the fault lies. */
-function gapsText(cell: readonly Observation[]): string {
+function gapsText(cell: readonly RecordedObservation[]): string {
   const gaps = lossesAmong(cell)
     .filter(({ by, tag }) => by !== "check" && tag === undefined)
     .flatMap(({ bytes, isOnlyForVm, vm, isCertain }) => {

@@ -7,7 +7,7 @@ import { isLasting, nextNetworkLoss, whyNotEmptied } from "@trunkline/scheduler"
 import type { CutOffHost } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostName, NetworkLoss, Snapshot } from "@trunkline/model";
-import { repeat } from "@trunkline/ports";
+import { repeat, momentOf } from "@trunkline/ports";
 import type { ServiceLog, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -67,9 +67,9 @@ export class CutOffHosts {
 
   list(): readonly CutOffHost[] {
     const { world, intents } = this.#options;
-    const at = world.clock.timestamp();
+    const now = momentOf(world.clock);
     return [...this.#losses.values()].flatMap((loss) => {
-      if (loss.worksSince !== null || !isLasting(loss, at)) return [];
+      if (loss.worksSince !== null || !isLasting(loss, now)) return [];
       const isEmptied = intents.networkLosses.get(loss.host) !== undefined;
       return [{ ...loss, whyKept: isEmptied ? null : this.#whyKept() }];
     });
@@ -79,8 +79,8 @@ export class CutOffHosts {
     const { world, intents, maintenance, log } = this.#options;
     const bridges = await readBridgeLinks(world, host, signal);
     if (bridges === undefined) return;
-    const at = world.clock.timestamp();
-    const loss = nextNetworkLoss(this.#losses.get(host), { host, bridges }, at);
+    const now = momentOf(world.clock);
+    const loss = nextNetworkLoss(this.#losses.get(host), { host, bridges }, now);
     const stored = intents.networkLosses.get(host);
     if (loss === undefined) {
       this.#losses.delete(host);
@@ -90,7 +90,7 @@ export class CutOffHosts {
       return;
     }
     this.#losses.set(host, loss);
-    if (stored !== undefined || loss.worksSince !== null || !isLasting(loss, at) || this.#whyKept() !== null) return;
+    if (stored !== undefined || loss.worksSince !== null || !isLasting(loss, now) || this.#whyKept() !== null) return;
     log.warn(`the VMs leave ${host}, because ${loss.bridges.join(", ")} has no link`, { host });
     await maintenance.emptyCutOff(loss);
   }

@@ -5,7 +5,7 @@
  * - The state is stored before its migrations are requested. After a restart, queued migrations are reused.
  * - Steps of the same host never run in parallel.
  */
-import { repeat } from "@trunkline/ports";
+import { repeat, timelineOf } from "@trunkline/ports";
 import {
   enterMaintenance,
   evacuationQuestions,
@@ -300,7 +300,7 @@ export class MaintenanceController {
     const { world, snapshot } = this.#options;
     const resumed = resumedEvacuation(stuck, world.clock.timestamp());
     if (resumed === undefined || snapshot().automation.paused) return;
-    const other = await this.#work.of(resumed);
+    const other = { ...(await this.#work.of(resumed)), timeline: timelineOf(this.#options.world.clock) };
     const verdictOf = await this.#judge(resumed, other, signal);
     const { request, wake } = nextEvacuationSteps(resumed, snapshot(), await this.#movesOf(resumed), verdictOf, other);
     await this.#wake(wake, stuck);
@@ -326,7 +326,7 @@ export class MaintenanceController {
 
   async #decide(before: Evacuation, signal: AbortSignal): Promise<Decision<Evacuation>> {
     const { snapshot, moves: queue, world, outlivesProcess } = this.#options;
-    const other = await this.#work.of(before);
+    const other = { ...(await this.#work.of(before)), timeline: timelineOf(this.#options.world.clock) };
     const verdictOf = await this.#judge(before, other, signal);
     const seen = snapshot();
     const own = await this.#movesOf(before);

@@ -2,7 +2,7 @@
  * Quarantines unreliable hosts, on request or after repeated connection losses. The balance then moves their VMs away.
  */
 import { quarantineHold, withHold, withoutHold } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import { messageOf, timestampAfter } from "@trunkline/model";
 import type { HostName, HostReach, Quarantine, Snapshot } from "@trunkline/model";
 import type { World, ServiceLog } from "@trunkline/ports";
 import type { BalanceLoop } from "../balance/balance-loop.ts";
@@ -84,7 +84,7 @@ export class QuarantineController {
     const before = intents.stateOf(host).quarantine;
     if (losses.length < limits.quarantineLosses || before?.until === null) return;
     const since = world.clock.timestamp();
-    const until = new Date(Date.parse(since) + limits.quarantineMs).toISOString();
+    const until = timestampAfter(since, limits.quarantineMs);
     const minutes = Math.round(limits.quarantineWindowMs / 60_000);
     const reason = `the host stopped answering ${losses.length} times within ${minutes} minutes`;
     try {

@@ -2,6 +2,7 @@
 import { returnableVms } from "@trunkline/scheduler";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import type { AwayVm, AwayVms, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -166,7 +167,7 @@ export class VmReturns {
       vms,
       snapshot: cluster.snapshot(),
       progressOf: (move) => unfinished.running.get(move)?.progress ?? null,
-      elapsedMs: Date.parse(world.clock.timestamp()) - Date.parse(startedAt),
+      elapsedMs: msSince(world.clock, startedAt),
     });
   }
 }

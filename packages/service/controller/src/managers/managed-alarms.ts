@@ -3,7 +3,8 @@
  * checks the change until it has proven harmless.
  */
 import { commandLine, managerProductNames, messageOf } from "@trunkline/model";
-import type { Alarm, ManagedVm, ManagerReading, Snapshot, VmId } from "@trunkline/model";
+import type { Alarm, ManagedVm, ManagerReading, Snapshot, VmId, Timeline } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { ManagedCluster } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { askManagedFabric } from "../network/fabric-view.ts";
@@ -90,13 +91,16 @@ export class ManagedAlarms {
       const newest = this.#histories.get(added.name);
       for (const vm of harmless.size === 0 ? [] : reading.vms) {
         const { id } = vm;
-        const ageMs = Date.parse(reading.readAt) - Date.parse(history.relocations.get(id)?.since ?? reading.readAt);
+        const ageMs = timelineOf(this.#world.clock).msBetween(
+          history.relocations.get(id)?.since ?? reading.readAt,
+          reading.readAt,
+        );
         if (newest !== history || !harmless.has(id) || (harmless.get(id) === false && ageMs < limits.unknownMs))
           continue;
         history.homes.set(id, vm);
         history.relocations.delete(id);
       }
-      const all = [...alarms, ...leftLocks(reading, history)];
+      const all = [...alarms, ...leftLocks(reading, history, timelineOf(this.#world.clock))];
       this.#results.set(reading, { tested, alarms: all });
       return all;
     } catch (error) {
@@ -139,10 +143,10 @@ function failedLogins({ added, logins }: ManagedCluster): readonly Alarm[] {
   });
 }
 
-function leftLocks({ vms, readAt }: ManagerReading, { lockedSince }: History): readonly Alarm[] {
+function leftLocks({ vms, readAt }: ManagerReading, { lockedSince }: History, timeline: Timeline): readonly Alarm[] {
   return vms.flatMap(({ id, key, name, host }): readonly Alarm[] => {
     const since = lockedSince.get(id);
-    if (since === undefined || Date.parse(readAt) - Date.parse(since) < limits.lockMs) return [];
+    if (since === undefined || timeline.msBetween(since, readAt) < limits.lockMs) return [];
     const title = `${name} is locked for a migration, but no migration is running`;
     const why = `Trunkline never unlocks a VM. Check that only ${host} runs the VM, then enter there: ${commandLine`qm unlock ${key}`}`;
     return [{ id: `vm-locked:${id}`, kind: "vm-locked", severity: "warning", title, why, since, vm: id, host }];

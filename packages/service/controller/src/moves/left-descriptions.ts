@@ -1,5 +1,6 @@
 /** Restores snapshots and checkpoints that a migration could not restore, for example because a host did not answer. */
 import type { CarriedDescriptions, MoveId, MoveRequest, Snapshot } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { Journal, World } from "@trunkline/ports";
 import { restoreCarried } from "./carried-descriptions.ts";
 import { moveLimits } from "./limits.ts";
@@ -95,7 +96,7 @@ export class LeftDescriptions {
         if (severity === "pass") moveEvents.remark({ id: move, vmName }, message);
       return;
     }
-    const isOld = Date.parse(world.clock.timestamp()) - Date.parse(readAt) > limits.retentionMs;
+    const isOld = msSince(world.clock, readAt) > limits.retentionMs;
     if (isOld && hosts.every(({ reach }) => reach.kind === "up")) await journal.removeCarried(move);
   }
 

@@ -24,7 +24,7 @@ import {
 import { defined, isDrillVm } from "@trunkline/model";
 import type { IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
 import type { DirtySample, DiskCopy, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
-import { noShell } from "@trunkline/ports";
+import { noShell, msSince } from "@trunkline/ports";
 import type { Journal, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
@@ -139,8 +139,9 @@ export async function planTransfer(
   // A copy that gains nothing from more threads does not need the load of the hosts.
   let transport = chooseTransport(question);
   if (transport.kind !== "plain") {
-    const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
-    const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
+    const arrived = ofAny
+      .filter(({ changedAt }) => msSince(world.clock, changedAt) < limits.arrivalMs)
+      .map((move) => move.request.vm);
     const loaded = { ...question, idle: await idleProcessors(arrived) };
     transport = chooseTransport(loaded);
     if (transport.kind === "relay" && test === undefined)

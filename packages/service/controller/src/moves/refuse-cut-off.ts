@@ -1,5 +1,6 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, MoveId } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { JournalMove } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { hasCutOff, isStillCutOff } from "./cut-off-vms.ts";
@@ -23,7 +24,7 @@ export async function refuseCutOff(
   target: HostName,
   signal: AbortSignal,
 ): Promise<void> {
-  const last = await lastVerified(journal, target, Date.parse(world.clock.timestamp()) - limits.cutOffMs);
+  const last = await lastVerified(journal, target, (at) => msSince(world.clock, at) < limits.cutOffMs);
   if (last === undefined || !hasCutOff(last.report)) return;
   // Without a running controller, nothing else asks the VM again.
   if (!(await isStillCutOff(world, journal, last.request, last.report, signal))) return;
@@ -33,16 +34,16 @@ export async function refuseCutOff(
   });
 }
 
-/** Reads back to `sinceMs`, however many refusals and other moves have followed. */
+/** Reads all recent moves, however many refusals and others have followed. */
 export async function lastVerified(
   journal: CorrectedJournal,
   host: HostName,
-  sinceMs: number,
+  isRecent: (at: string) => boolean,
 ): Promise<JournalMove | undefined> {
   let after: MoveId | undefined;
   do {
     const page = await journal.pageMoves({ host, isOver: true, limit: limits.pageMoves, after });
-    const recent = page.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs);
+    const recent = page.filter(({ changedAt }) => isRecent(changedAt));
     const last = recent.find(({ request, report }) => request.target === host && typeof report?.reached === "boolean");
     if (last !== undefined || recent.length === 0) return last;
     after = page[limits.pageMoves - 1]?.request.id;

@@ -6,6 +6,7 @@ import { isNetworkUnproven, withConnectedNics } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import type { CheckResult, VmObservation } from "@trunkline/model";
 import { hostName } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import { hasCutOff, isUnverifiedTrial } from "./cut-off-vms.ts";
 import type { MoveContext } from "./judged-move.ts";
 import { lastVerified } from "./refuse-cut-off.ts";
@@ -39,7 +40,7 @@ export async function checkTrial(
   const isThere = snapshot.vms.some(({ id, host }) => id === newest?.request.vm && host === target);
   if (isThere && newest?.report && isUnverifiedTrial(newest.report, newest.request))
     return refusal(`the trial of ${newest.request.vmName} has no result`);
-  const last = await lastVerified(store.journal, target, Date.parse(world.clock.timestamp()) - limits.failedTrialMs);
+  const last = await lastVerified(store.journal, target, (at) => msSince(world.clock, at) < limits.failedTrialMs);
   if (last !== undefined && hasCutOff(last.report)) return refusal(`${last.request.vmName} was cut off there`);
   return [{ ...about, severity: "warn", message: `${doubt}, so it migrates alone, and moves back if it is cut off` }];
 }

@@ -30,7 +30,7 @@ import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
 import { KnownNetwork } from "./known-network.ts";
 import type { NetworkReadings, ObservedCluster } from "./known-network.ts";
-import { managedReadings, sharedLimits } from "@trunkline/ports";
+import { managedReadings, sharedLimits, msSince } from "@trunkline/ports";
 import { untilSilent } from "../knowledge/silent-hosts.ts";
 import { isTestable, nodeNetworks } from "@trunkline/migration";
 import { nodeTests, testedClusters } from "../knowledge/tested-clusters.ts";
@@ -74,7 +74,7 @@ export class FabricAccess implements FabricPlane {
     try {
       const view = this.#viewOf(await this.known.current());
       const health = (view.health ??= healthOf(view.reading));
-      const ageMs = Date.parse(this.#options.world.clock.timestamp()) - Date.parse(view.readings.readAt);
+      const ageMs = msSince(this.#options.world.clock, view.readings.readAt);
       if (ageMs < limits.staleMs || health.verdict.state === "bad") return health;
       return { ...health, verdict: notChecked(`the network was last read ${durationText(ageMs)} ago`) };
     } catch (error) {

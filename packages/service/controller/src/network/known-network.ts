@@ -1,9 +1,9 @@
 /** The last reading of switches, bridges and the NICs of VMs. A loop keeps it current, and views answer from it. */
 import type { Fabric } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
-import { assert } from "@trunkline/model";
-import type { HostName, Snapshot } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { assert, isBefore } from "@trunkline/model";
+import type { HostName, Snapshot, Timeline } from "@trunkline/model";
+import { sharedLimits, timelineOf } from "@trunkline/ports";
 import { CatchUp } from "../concurrency/catch-up.ts";
 import { Signal } from "../concurrency/signal.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -104,7 +104,8 @@ export class KnownNetwork {
     const areAllDue = isFresh || nowMs - this.#readMs.hosts >= limits.hostsMs;
     const areVmsDue = nowMs - this.#readMs.vms >= limits.vmsMs;
     const isOutdated = isFresh || hasChanged || (!this.#isWatched && areAllDue);
-    const regular = isOutdated ? undefined : newerOf(due.switches, before);
+    const timeline = timelineOf(this.#world.clock);
+    const regular = isOutdated ? undefined : newerOf(due.switches, before, timeline);
     const reading = this.#switches(regular, due.hosts, isFresh, signal);
     const asked = up.filter((host) => areAllDue || due.hosts.has(host) || before?.hosts.has(host) !== true);
     const [read, vms, document] = await Promise.all([
@@ -133,5 +134,9 @@ export class KnownNetwork {
   }
 }
 
-const newerOf = (one: SwitchesRead | undefined, other: SwitchesRead | undefined): SwitchesRead | undefined =>
-  (one?.readAt ?? "") > (other?.readAt ?? "") ? one : other;
+const newerOf = (
+  one: SwitchesRead | undefined,
+  other: SwitchesRead | undefined,
+  timeline: Timeline,
+): SwitchesRead | undefined =>
+  one !== undefined && (other === undefined || isBefore(timeline, other.readAt, one.readAt)) ? one : other;

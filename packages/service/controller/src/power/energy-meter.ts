@@ -82,7 +82,7 @@ export class EnergyMeter {
     signal: AbortSignal,
   ): Promise<void> {
     await this.#measure(world, snapshot, signal);
-    const atMs = Date.parse(snapshot.takenAt);
+    const atMs = world.clock.nowMs();
     const passedS = Math.min(limits.powerLedgerMs, atMs - (this.#readMs ?? atMs)) / 1_000;
     this.#readMs = atMs;
     for (const host of snapshot.hosts) {

@@ -39,7 +39,7 @@ import { StandbyController } from "./standby-controller.ts";
 import { canSleepAndWake, gatherPower } from "./power-plan.ts";
 import type { PowerConfig } from "./power-plan.ts";
 import { controllerLimits } from "../limits.ts";
-import { repeat } from "@trunkline/ports";
+import { repeat, momentOf, timelineOf } from "@trunkline/ports";
 import type { ReadinessLoop } from "../readiness/readiness-loop.ts";
 import { vmsInCooldown } from "../balance/balance-plan.ts";
 import type { BalanceSettings } from "../balance/balance-loop.ts";
@@ -178,7 +178,7 @@ export class PowerLoop {
     this.#loads.add(snapshot);
     this.#demand.add(atMs, threadsAsked(this.#loads.smooth(snapshot)));
     await this.#meter.read(world, snapshot, (host) => this.#standbyOf(host), signal);
-    if (!this.#meter.isWorthWriting(atMs)) return;
+    if (!this.#meter.isWorthWriting(world.clock.nowMs())) return;
     await store.intents.putPowerLedger({ demand: this.#demand.store(), energy: this.#meter.figures() });
   }
 
@@ -222,7 +222,7 @@ export class PowerLoop {
     const { store, world, policy, snapshot } = this.#options;
     const recent = await store.journal.pageMoves({ isOver: true, limit: limits.recentMoves });
     const balanced = recent.filter(({ request }) => request.asked.origin === "drs");
-    const resting = vmsInCooldown(balanced, world.clock.timestamp(), policy?.restMs);
+    const resting = vmsInCooldown(balanced, momentOf(world.clock), policy?.restMs);
     return snapshot().vms.flatMap(({ id, name, host, power }) =>
       power === "running" && resting.has(id) ? [[host, `load balancing has just migrated ${name}`] as const] : [],
     );
@@ -245,6 +245,7 @@ export class PowerLoop {
     });
     return {
       ...gathered,
+      timeline: timelineOf(world.clock),
       arrivals: moves.unfinished.all(),
       resting: new Map(),
       waiting: this.#waiting(),

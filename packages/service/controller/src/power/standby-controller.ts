@@ -19,6 +19,7 @@ import {
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
 import { TrunklineError, commandLine, defined, listText, messageOf, openStandbyTask } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase, TaskRecord } from "@trunkline/model";
+import { momentOf } from "@trunkline/ports";
 import type { ServiceLog } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { judgePower } from "../hosts/judge-power.ts";
@@ -304,7 +305,7 @@ export class StandbyController {
     const libvirt = { answers: running !== null, hostUuid };
     const given = this.#given.get(host);
     return {
-      at: world.clock.timestamp(),
+      ...momentOf(world.clock),
       evacuation: evacuation === undefined || evacuation.state === "cancelled" ? "none" : evacuation.state,
       ...(stuck === undefined || stuck.length === 0 ? {} : { stuckWhy: stuck.join("; ") }),
       running,

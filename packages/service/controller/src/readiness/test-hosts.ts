@@ -1,6 +1,7 @@
 /** Tests whether each host is ready for the VMs of the cluster. The controller and `doctor` both ask here. */
 import { migrationNetworkId, portsObservation, usedNetworks } from "@trunkline/migration";
 import type { HostChecks, NetworkTest, Observation, PlacedVm, UsedNetwork } from "@trunkline/migration";
+import { timestampAfter } from "@trunkline/model";
 import type { HostFacts, HostName, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -82,7 +83,7 @@ export async function testHosts(
     const before = knowledge.hostChecks.get(host)?.checks ?? [];
     const held = before.filter(({ severity, rule }) => severity === "block" && isInDoubt(rule));
     knowledge.recordHostChecks(host, { testedAt, checks: [...checks, ...held] });
-    knowledge.networks.forgetUnused(host, used, new Date(Date.parse(testedAt) - limits.unusedMs).toISOString());
+    knowledge.networks.forgetUnused(host, used, timestampAfter(testedAt, -limits.unusedMs));
   }
   const ofPaths = { network: migrationNetworkId, by: "cluster", peers: [], testedAt } as const;
   knowledge.networks.add([

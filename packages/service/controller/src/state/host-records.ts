@@ -8,6 +8,7 @@ import { hostStateOf, openHost, recordEvents, withPart } from "@trunkline/schedu
 import type { HostState, RecordPart } from "@trunkline/scheduler";
 import { isTaskOpen, tasksOfHostChange } from "@trunkline/model";
 import type { ClusterEvent, HostName, HostRecord, TaskRecord, VmRestart } from "@trunkline/model";
+import { momentOf, timelineOf } from "@trunkline/ports";
 import type { Clock, Intents, ServiceLog } from "@trunkline/ports";
 import { Records } from "./records.ts";
 import type { TaskLog } from "./task-log.ts";
@@ -86,8 +87,12 @@ export class HostRecords {
     if (record === undefined) return openHost;
     const known = this.#states.get(host);
     const { clock } = this.#options;
-    if (known?.record === record && (known.endsAt === null || clock.timestamp() < known.endsAt)) return known.state;
-    const state = hostStateOf(record, clock.timestamp());
+    if (
+      known?.record === record &&
+      (known.endsAt === null || timelineOf(clock).msUntil(known.endsAt, clock.timestamp()) > 0)
+    )
+      return known.state;
+    const state = hostStateOf(record, momentOf(clock));
     const [endsAt = null] = state.holds.flatMap(({ until }) => until ?? []).toSorted();
     const isSame = known !== undefined && JSON.stringify(known.state) === JSON.stringify(state);
     const next = { record, state: isSame ? known.state : state, endsAt };

@@ -1,7 +1,7 @@
 /** Measures the lasting effect of migrations with the port counters, and adds it to their reports. */
 import { linkId } from "@trunkline/fabric";
-import { messageOf } from "@trunkline/model";
-import type { LinkEffect, MoveId, MoveReport, NetworkLink } from "@trunkline/model";
+import { messageOf, isBefore } from "@trunkline/model";
+import type { LinkEffect, MoveId, MoveReport, NetworkLink, Moment } from "@trunkline/model";
 import type { Journal, ServiceLog } from "@trunkline/ports";
 
 /** Readings of the network after which an effect stays unmeasured: half an hour. */
@@ -10,7 +10,7 @@ const maxReadings = 120;
 export interface EffectWatchOptions {
   readonly journal: Pick<Journal, "addEffect">;
   readonly isMigrating: () => boolean;
-  readonly now: () => string;
+  readonly now: () => Moment;
   readonly log: Pick<ServiceLog, "warn">;
 }
 
@@ -33,7 +33,7 @@ export class EffectWatch {
   readonly #pending = new Map<MoveId, Pending>();
   #links = new Map<string, QuietLoad | undefined>();
   #ended = 0;
-  #lastEndAt = "";
+  #lastEnd: Moment | undefined;
 
   constructor(options: EffectWatchOptions) {
     this.#options = options;
@@ -41,7 +41,7 @@ export class EffectWatch {
 
   note({ moveId, outcome, network }: MoveReport): void {
     if (outcome === "refused") return;
-    this.#lastEndAt = this.#options.now();
+    this.#lastEnd = this.#options.now();
     if (outcome !== "completed") return;
     this.#ended += 1;
     const effect = network?.effect;
@@ -54,9 +54,11 @@ export class EffectWatch {
     const isMigrating = this.#options.isMigrating();
     this.#links = new Map(
       links.flatMap((link) => {
-        const { fromABps = null, fromBBps = null, since = "" } = link.measured ?? {};
+        const { fromABps = null, fromBBps = null, since } = link.measured ?? {};
         if (fromABps === null || fromBBps === null) return [];
-        const isQuiet = !isMigrating && since >= this.#lastEndAt;
+        const end = this.#lastEnd;
+        const isAfterEnd = end === undefined || (since !== undefined && !isBefore(end.timeline, since, end.at));
+        const isQuiet = !isMigrating && isAfterEnd;
         return [
           [linkId(link), isQuiet ? { bps: fromABps + fromBBps, ended: this.#ended } : this.#links.get(linkId(link))],
         ];

@@ -2,7 +2,7 @@
 import { isWithinHours } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { Snapshot, UpdateOptions } from "@trunkline/model";
-import { repeat } from "@trunkline/ports";
+import { repeat, msSince } from "@trunkline/ports";
 import type { ServiceLog, World } from "@trunkline/ports";
 import type { UpdateConfig } from "./update-config.ts";
 import type { UpdatePlane } from "../plane/update-plane.ts";
@@ -39,9 +39,7 @@ async function startUpdates(
   if (snapshot().automation.paused || !isWithinHours(settings.hours, settings.timeZone, at)) return;
   const [last] = await updates.list(1);
   const isRecent =
-    last !== undefined &&
-    last.options.install !== false &&
-    Date.parse(at) - Date.parse(last.requestedAt) < limits.restMs;
+    last !== undefined && last.options.install !== false && msSince(world.clock, last.requestedAt) < limits.restMs;
   // An operator decides about runs that were paused or stopped.
   if (isRecent || (last !== undefined && last.state !== "completed")) return;
   const plan = await updates.preview({ hosts: [], options }, signal);

@@ -8,6 +8,7 @@ import type {
   PendingUpdates,
   Snapshot,
 } from "@trunkline/model";
+import { msSince } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { hostUpdatesVerdict, updatesVerdict } from "@trunkline/scheduler";
 
@@ -56,7 +57,7 @@ export class UpdateChecks {
       return unknown(`the host is ${holds.some(({ by }) => by === "power") ? "in standby" : "unreachable"}`);
     if (result === undefined) return unknown("not checked yet");
     if (typeof result === "string") return unknown(result);
-    const ageMs = Date.parse(this.#world.clock.timestamp()) - Date.parse(result.checkedAt);
+    const ageMs = msSince(this.#world.clock, result.checkedAt);
     if (ageMs > limits.resultMs) return unknown("the last check is more than a day old");
     return { host, updates: result, verdict: hostUpdatesVerdict(result) };
   }

@@ -42,7 +42,9 @@ import type {
   UpdateRun,
   UpdatedHost,
   VmId,
+  Moment,
 } from "@trunkline/model";
+import { msSince, momentOf, timelineOf } from "@trunkline/ports";
 import type { ServiceLog, Store } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
@@ -223,7 +225,7 @@ export class UpdateController implements UpdatePlane {
       const run = await this.#newest(id);
       if (run.state === "running" && run.stoppedBy === null) return run;
       if (run.state === "completed") throw new TrunklineError("update.over", `the update run ${id} is completed`);
-      const after = continuedRun(run, this.#options.world.clock.timestamp());
+      const after = continuedRun(run, this.#now());
       await this.#put(after, actor);
       // VMs that were started there since must leave, too.
       for (const current of currentHostsOf(after))
@@ -236,7 +238,7 @@ export class UpdateController implements UpdatePlane {
     return await this.#change(async () => {
       const run = await this.#newest(id);
       if (!isRunOpen(run)) throw new TrunklineError("update.over", `the update run ${id} is ${run.state}`);
-      const after = stoppedRun(run, actor, this.#options.world.clock.timestamp());
+      const after = stoppedRun(run, actor, this.#now());
       await this.#put(after, actor);
       for (const { host } of currentHostsOf(after)) await this.#options.maintenance.cancelMoves(host);
       return after;
@@ -274,8 +276,7 @@ export class UpdateController implements UpdatePlane {
           });
       }
       await this.#setAutostart(updated, true, signal);
-      const at = this.#options.world.clock.timestamp();
-      const done = { ...inUpdatePhase(updated, "done", at), autostarts: [], why: `taken back by ${actor}` };
+      const done = { ...inUpdatePhase(updated, "done", this.#now()), autostarts: [], why: `taken back by ${actor}` };
       await this.#put(withHost(run, done), actor);
       await this.#options.maintenance.endUpdate(host, actor);
       if ((done.shutDown ?? []).length === 0) return;
@@ -331,7 +332,7 @@ export class UpdateController implements UpdatePlane {
       why: reason,
       by: requestedBy,
     }));
-    const task = taskOfUpdate(run, this.#now());
+    const task = taskOfUpdate(run, this.#now().at);
     if (before?.state !== state)
       events.push({ ...common, host: null, phase: null, why, by, taskId: isRunOpen(run) ? undefined : task.id });
     await taskLog.write({ tasks: [task], events }, async (change) => {
@@ -375,8 +376,8 @@ export class UpdateController implements UpdatePlane {
     return { next, act };
   }
 
-  #now(): string {
-    return this.#options.world.clock.timestamp();
+  #now(): Moment {
+    return momentOf(this.#options.world.clock);
   }
 
   /** When another host or its update fails, hosts that are being emptied take VMs again: their memory is needed. */
@@ -415,6 +416,7 @@ export class UpdateController implements UpdatePlane {
   async #heldBack(run: UpdateRun): Promise<string | null> {
     const { snapshot, store, intents, isOffByOrder, unfinished, settings } = this.#options;
     return whyNoNextHost({
+      timeline: timelineOf(this.#options.world.clock),
       ...settings,
       run,
       alarms: await store.intents.alarms(),
@@ -438,8 +440,8 @@ export class UpdateController implements UpdatePlane {
       });
     };
     const isEmptied = phase === "emptying" && evacuation?.state === "done";
-    const at = world.clock.timestamp();
-    const isOverdue = isBootOverdue(updated, settings, at);
+    const now = this.#now();
+    const isOverdue = isBootOverdue(updated, settings, now);
     const power = await when(isOverdue, async () => await powerToCycle(world, snapshot(), updated, signal));
     const healthDeadline = AbortSignal.any([signal, world.clock.deadline(limits.healthMs)]);
     const installation = await when(phase === "installing", async () => await software.progress(run.id, signal));
@@ -472,7 +474,7 @@ export class UpdateController implements UpdatePlane {
     const isWoken = preparation !== null && updated.wasAsleep === true;
     const isBusy = isWoken || isEmptied || phase === "installing" || phase === "rebooting" || phase === "checking";
     return {
-      at,
+      ...now,
       power,
       preparation,
       standby: this.#options.standby.phaseOf(host),
@@ -672,7 +674,7 @@ export class UpdateController implements UpdatePlane {
    */
   async #awaitsSilentHost({ host, since }: UpdatedHost): Promise<boolean> {
     const { refreshHosts, snapshot, intents } = this.#options;
-    if (Date.parse(this.#now()) - Date.parse(since) >= limits.silenceMs) return false;
+    if (msSince(this.#options.world.clock, since) >= limits.silenceMs) return false;
     const needed = new Set([host, ...(intents.away.get(host)?.vms ?? []).map((vm) => vm.host)]);
     await refreshHosts([...needed]);
     const hasFailed = (name: HostName): boolean => (intents.failures.get(name)?.phase ?? "silent") !== "silent";

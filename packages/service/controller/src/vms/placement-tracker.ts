@@ -16,6 +16,7 @@ import type {
   VmPlacements,
   VmPowerResult,
 } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { askHosts } from "../facts/ask-hosts.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -193,7 +194,7 @@ export class PlacementTracker {
       if (place.move !== undefined && places.some(({ move }) => move === place.move)) return places;
       const isSame =
         latest?.host === place.host &&
-        Date.parse(at) - Date.parse(latest.at) < limits.sameStartMs &&
+        timelineOf(this.#options.world.clock).msBetween(latest.at, at) < limits.sameStartMs &&
         isOne(latest, place);
       // The entry that knows the cause stays.
       if (isSame && place.cause === "outside") return places;

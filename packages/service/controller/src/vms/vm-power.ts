@@ -213,7 +213,7 @@ export class VmPower {
     const { renames } = backup;
     const why =
       kept.lacks[0] ??
-      (await whyNotElsewhere(store, kept, kept.host)) ??
+      (await whyNotElsewhere(this.#options, kept, kept.host)) ??
       (await whyNotOnTarget(this.#options, backup, signal)) ??
       (kept.description &&
         (await new NewerImageSearch(world).whyOutdated(

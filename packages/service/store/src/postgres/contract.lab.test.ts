@@ -17,7 +17,8 @@ describe("the store in PostgreSQL", () => {
   storeSuite(async () => {
     const address = await server.schema();
     return {
-      open: async (keptEvents) => await openPostgres({ address, clock: frozenClock, keptEvents }),
+      open: async (keptEvents) =>
+        await openPostgres({ address, clock: { ...frozenClock, nowMs: () => performance.now() }, keptEvents }),
       remove: async () => undefined,
     };
   });

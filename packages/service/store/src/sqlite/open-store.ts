@@ -10,6 +10,7 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { TrunklineError } from "@trunkline/model";
+import { steadyClock } from "@trunkline/ports";
 import type { Clock, SharedLogins, Store } from "@trunkline/ports";
 import { Seals, giveToFolderOwner, keyFileIn, makeFolder } from "@trunkline/config";
 import type { Access } from "../sql/access.ts";
@@ -82,7 +83,7 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
 
   constructor(database: DatabaseSync, connection: Connection, options: SealedOptions, isSuccessor: boolean) {
     const { clock, path, readOnly = false } = options;
-    super(new SqliteAccess(connection, clock, readOnly), options.seals, options.keptEvents);
+    super(new SqliteAccess(connection, steadyClock(clock), readOnly), options.seals, options.keptEvents);
     this.#database = database;
     this.#connection = connection;
     this.#options = options;

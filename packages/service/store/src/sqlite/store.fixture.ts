@@ -24,7 +24,7 @@ export function storeFolder(): StoreFolder {
   };
 }
 
-export const frozenClock: Clock = { ...systemClock, timestamp: () => "2026-03-01T12:00:00.000Z" };
+export const frozenClock: Clock = { ...systemClock, nowMs: () => 0, timestamp: () => "2026-03-01T12:00:00.000Z" };
 
 export const requestOf = (id: string, changes: Partial<MoveRequest> = {}): MoveRequest => ({
   id: moveId(id),

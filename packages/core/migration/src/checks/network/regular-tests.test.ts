@@ -26,7 +26,12 @@ const testsWith = (found: readonly Observation[], isOfMigrations = false): Regul
   hostChecks: new Map(),
   networks: {
     reach: (id, _host, question) =>
-      (id === "migration") === isOfMigrations ? reachOf(found.reduce(withObservation, []), question) : undefined,
+      (id === "migration") === isOfMigrations
+        ? reachOf(
+            found.map((one) => ({ ...one, order: Date.parse(one.testedAt) })).reduce(withObservation, []),
+            question,
+          )
+        : undefined,
   },
 });
 

@@ -1,7 +1,7 @@
 /** Uses earlier observations where the checks of a VM prove nothing, for example because the VM cannot send. */
 import { indexFabric, judgeNic } from "@trunkline/fabric";
-import { hostName } from "@trunkline/model";
-import type { CheckResult, HostName, VmNic } from "@trunkline/model";
+import { hostName, calendar, isBefore } from "@trunkline/model";
+import type { CheckResult, HostName, VmNic, Timeline } from "@trunkline/model";
 import type { Observation, ReachQuestion } from "../../matrix/observations.ts";
 import { migrationNetworkId, networksOnTarget, usedMtu } from "../../matrix/used-networks.ts";
 import type { MoveFacts } from "../facts.ts";
@@ -16,6 +16,8 @@ export interface HostChecks {
 }
 
 export interface ObservedNetworks {
+  /** Absent in plans without a controller. */
+  readonly timeline?: Timeline;
   reach(network: string, host: HostName, question?: ReachQuestion): Observation | undefined;
 }
 
@@ -39,7 +41,11 @@ export function gapsOfNic(
   if (endsAtHost(nic, sourceNetworking) === true) return [];
   const asked = { ...question, from: hostName(source), vm: vm.id, bytes: usedMtu(nic, sourceNetworking) };
   return networksOnTarget(facts, nic).flatMap(({ id, label }) => {
-    if (question.tag === undefined && hasTestedSilence(facts, nic, networks.reach(id, hostName(source)))) return [];
+    if (
+      question.tag === undefined &&
+      hasTestedSilence(facts, nic, networks.reach(id, hostName(source)), networks.timeline)
+    )
+      return [];
     const found = networks.reach(id, hostName(target), asked);
     if (found?.state !== "missing") return [];
     // LISP forwards no broadcasts between sites.
@@ -50,10 +56,15 @@ export function gapsOfNic(
 }
 
 /** `vlan-heard` has judged the loss of the VM's own packets, which is harmless until the source has the network again. */
-function hasTestedSilence({ vlanProofs }: MoveFacts, { mac }: VmNic, ofSource: Observation | undefined): boolean {
+function hasTestedSilence(
+  { vlanProofs }: MoveFacts,
+  { mac }: VmNic,
+  ofSource: Observation | undefined,
+  timeline = calendar,
+): boolean {
   const proof = vlanProofs.find((one) => one.mac === mac);
   if (proof === undefined || !isConclusive(proof) || !proof.isHeard.known || proof.isHeard.value) return false;
-  return ofSource?.state !== "ok" || ofSource.testedAt <= (proof.testedAt ?? ofSource.testedAt);
+  return ofSource?.state !== "ok" || !isBefore(timeline, proof.testedAt ?? ofSource.testedAt, ofSource.testedAt);
 }
 
 /** Returns the problems of the target that `current` neither reports nor disproves. */

@@ -5,6 +5,7 @@
 import { arrivalsOfVm, isConclusive, known, networksOnTarget } from "@trunkline/migration";
 import type { KeptTest, Observation, VlanProof } from "@trunkline/migration";
 import type { VmNic } from "@trunkline/model";
+import { momentOf } from "@trunkline/ports";
 import { NetworkRecord } from "../../knowledge/network-record.ts";
 import { GuestTrafficTests } from "./guest-traffic.ts";
 import { NetworkMatches } from "./network-matches.ts";
@@ -30,7 +31,7 @@ export class PacketTests {
   readonly #underWay = new Map<string, Promise<unknown>>();
 
   /** @param record by default, the results stay in this object. */
-  constructor(world: ProofWorld, record = new NetworkRecord()) {
+  constructor(world: ProofWorld, record = new NetworkRecord(momentOf(world.clock))) {
     this.#world = world;
     this.#record = record;
     this.guestTraffic = new GuestTrafficTests(world, record);

@@ -1,6 +1,7 @@
 /** Turns the test frames between the two ends of a NIC into observations, and finds them again for plans. */
 import { networksOnTarget } from "@trunkline/migration";
 import type { FrameTest, KeptTest, Observation } from "@trunkline/migration";
+import { msSince } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { NetworkRecord } from "../../knowledge/network-record.ts";
 import { hasArrived, isLost } from "./frame-test.ts";
@@ -25,8 +26,7 @@ export interface TestedFrames {
 export const setupOf = ({ host, place }: Pick<NicEnd, "host" | "place">): string =>
   `${host} ${place.name} ${JSON.stringify(forwardingUplinks(place))}`;
 
-export const ageMsOf = ({ clock }: RecordWorld, { testedAt }: Observation): number =>
-  Date.parse(clock.timestamp()) - Date.parse(testedAt);
+export const ageMsOf = ({ clock }: RecordWorld, { testedAt }: Observation): number => msSince(clock, testedAt);
 
 /** Lost frames count as a loss only if the VM has something to lose. */
 export function observationsOfFrames(world: RecordWorld, tested: TestedFrames): readonly Observation[] {

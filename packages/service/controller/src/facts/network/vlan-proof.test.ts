@@ -4,7 +4,7 @@ import { checkStart, known, lossesOfVm, networkImpact, unknown } from "@trunklin
 import type { MoveFacts, VlanProof } from "@trunkline/migration";
 import { emptyFabric } from "@trunkline/fabric";
 import { facts as moveFacts } from "@trunkline/migration/testing";
-import { vmId } from "@trunkline/model";
+import { vmId, calendar } from "@trunkline/model";
 import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
 import { Knowledge } from "../../knowledge/knowledge.ts";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
@@ -269,7 +269,7 @@ describe("stored results of packet tests", () => {
 
   it.each(["prove", "recall"] as const)("keep a gap until a test disproves it (%s)", async (method) => {
     const network = new VlanNetwork(broken, clock);
-    const networks = new NetworkRecord();
+    const networks = new NetworkRecord({ at: "2026-01-01T00:00:00.000Z", timeline: calendar });
     const packetTests = new PacketTests(network.world, networks);
     const isHeard = async (wiring: Wiring, change: Partial<ProofQuestion> = {}): Promise<unknown> => {
       network.wiring = wiring;

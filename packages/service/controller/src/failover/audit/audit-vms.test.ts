@@ -1,4 +1,4 @@
-import { noFindings } from "@trunkline/model";
+import { noFindings, calendar } from "@trunkline/model";
 import type { LastSeenVm, Snapshot, VmAudit } from "@trunkline/model";
 import { expect, test } from "vitest";
 import { withSecondCopies } from "../last-seen.ts";
@@ -61,7 +61,7 @@ test("a first copy that shuts down beside a paused one is lost only if its host 
       snapshotOf(999, paused),
     ];
     return snapshots.map((snapshot) => {
-      record = withSecondCopies([record], snapshot)[0] ?? record;
+      record = withSecondCopies([record], snapshot, calendar)[0] ?? record;
       return audit(record, snapshot);
     });
   };

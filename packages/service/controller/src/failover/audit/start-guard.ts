@@ -6,9 +6,10 @@
  */
 import { TrunklineError, holdsMemory, listText } from "@trunkline/model";
 import type { HostName, SharedDisk, Snapshot, VmDescription, VmId } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { FailoverOptions } from "../failover-options.ts";
 import type { LastSeenTracker } from "../last-seen-tracker.ts";
-import { msBetween, ran } from "../stops.ts";
+import { ran } from "../stops.ts";
 import { indexOfWriters, sharedWith } from "./disk-writers.ts";
 import type { Writer, WriterIndex } from "./disk-writers.ts";
 import { identifyWritten, writtenInBackup } from "./open-disks.ts";
@@ -85,7 +86,8 @@ export class StartGuard {
     const { world, snapshot, refreshHosts } = this.#options;
     const now = world.clock.timestamp();
     const due = snapshot().hosts.filter(
-      ({ reach, observedAt }) => reach.kind === "up" && msBetween(observedAt ?? now, now) >= limits.surveyAgeMs,
+      ({ reach, observedAt }) =>
+        reach.kind === "up" && timelineOf(world.clock).msBetween(observedAt ?? now, now) >= limits.surveyAgeMs,
     );
     if (due.length > 0) await refreshHosts(due.map(({ name }) => name));
   }
@@ -107,14 +109,14 @@ export class StartGuard {
 
   /** A claim ends when the surveys of its host show the result of the start. */
   #openClaims(): readonly Claim[] {
-    const { snapshot, isOff, disks } = this.#options;
+    const { world, snapshot, isOff, disks } = this.#options;
     const { hosts, vms } = snapshot();
     for (const claim of this.#claims) {
       const { writer, endedAt } = claim;
       if (endedAt === undefined) continue;
       const host = hosts.find(({ name }) => name === writer.host);
       const copy = vms.find(({ id, host: place }) => id === writer.vm && place === writer.host);
-      const isSurveyed = msBetween(endedAt, host?.observedAt ?? endedAt) >= limits.surveyLagMs;
+      const isSurveyed = timelineOf(world.clock).msBetween(endedAt, host?.observedAt ?? endedAt) >= limits.surveyLagMs;
       const isKnown = copy === undefined || !holdsMemory(copy) || disks.of(copy) !== undefined;
       if (host === undefined || isOff(host.name) || (isSurveyed && isKnown)) this.#claims.delete(claim);
     }

@@ -11,7 +11,9 @@ import { currentLoads, indexFabric, linkId } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { LinkYield, rateStepBps, shareRates } from "@trunkline/scheduler";
 import type { MoveInFlight } from "@trunkline/scheduler";
+import { isBefore } from "@trunkline/model";
 import type { CopyTrace, HostName, LinkTraffic, MoveId } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { PortCounters, World } from "@trunkline/ports";
 import { busyLinks, roomOn } from "../busy-links.ts";
 import { sentBytes } from "./sent-bytes.ts";
@@ -87,10 +89,12 @@ export class RateLimiter implements RateOffers {
   }
 
   /** Beside migrations, the other traffic is only an estimate, which must not slow the next one. */
-  #carriedMoves(direction: string, since = ""): boolean {
+  #carriedMoves(direction: string, since?: string): boolean {
+    const usedUntil = this.#usedUntil.get(direction);
+    const wasUsed =
+      usedUntil !== undefined && (since === undefined || isBefore(timelineOf(this.#world.clock), since, usedUntil));
     return (
-      (this.#usedUntil.get(direction) ?? "") > since ||
-      [...this.#moves.values()].some(({ links }) => links.some((path) => directionOf(path) === direction))
+      wasUsed || [...this.#moves.values()].some(({ links }) => links.some((path) => directionOf(path) === direction))
     );
   }
 

@@ -4,9 +4,9 @@
  */
 import { areHostsJoined, gapsOfNic, networksOnTarget, usedNetworks } from "@trunkline/migration";
 import type { MoveFacts, UsedNetwork } from "@trunkline/migration";
-import { propertiesOf } from "@trunkline/model";
+import { propertiesOf, isBefore } from "@trunkline/model";
 import type { HostName, MoveRequest, VmNic } from "@trunkline/model";
-import { unlessAborted } from "@trunkline/ports";
+import { unlessAborted, timelineOf } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
 import { hasArrived, testBothWays } from "../../facts/network/frame-test.ts";
 import { observationsOfFrames } from "../../facts/network/recorded-frames.ts";
@@ -92,7 +92,8 @@ export class TargetNetwork implements TargetWatch {
         const gaps = gapsOfNic(this.#facts, nic, this.#world.knowledge.networks, {
           tag,
           counts: ({ testedAt, bytes, isCertain }) =>
-            testedAt > this.#beganAt && (bytes === undefined || isCertain === true),
+            isBefore(timelineOf(this.#world.clock), this.#beganAt, testedAt) &&
+            (bytes === undefined || isCertain === true),
         });
         return gaps.length > 0;
       }),

@@ -2,7 +2,7 @@
 import { initialState } from "@trunkline/migration";
 import { TrunklineError, assert, isBlocked } from "@trunkline/model";
 import type { MoveFailure, MoveReport, MoveRequest } from "@trunkline/model";
-import { refuseReadOnly, sharedLimits } from "@trunkline/ports";
+import { refuseReadOnly, sharedLimits, timelineOf } from "@trunkline/ports";
 import { chooseVm } from "../../state/choose-vm.ts";
 import {
   alreadyOnTarget,
@@ -72,7 +72,10 @@ async function prepare(
   const snapshot = options.snapshot();
   const observed = chooseVm(snapshot, request.vm, request.target);
   if (isThere(observed, request)) {
-    const done = (await asTakenAlong(journal, request)) ?? { ...request, source: observed.host };
+    const done = (await asTakenAlong(journal, request, timelineOf(world.clock))) ?? {
+      ...request,
+      source: observed.host,
+    };
     await journal.amend(request.id, done);
     return await endBeforeTransfer(
       journal,

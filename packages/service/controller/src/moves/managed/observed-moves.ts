@@ -1,6 +1,7 @@
 /** Records migrations that Trunkline has not requested, after their end: those of other users, of HA and of DRS. */
-import { holdsMemory, managerProductNames, messageOf, moveId } from "@trunkline/model";
+import { holdsMemory, managerProductNames, messageOf, moveId, isBefore } from "@trunkline/model";
 import type { ManagedVm, ManagerReading, MoveRequest } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { Journal, ManagedCluster, ServiceLog, World } from "@trunkline/ports";
 import type { UnfinishedMoves } from "../../state/unfinished-moves.ts";
 import { reportOf } from "../report.ts";
@@ -110,7 +111,10 @@ export class ObservedMoves {
   async #isRecorded({ id, host }: ManagedVm, { readAt }: ManagerReading): Promise<boolean> {
     const moves = await this.#options.journal.pageMoves({ vm: id, isOver: true, limit: limits.earlierMoves });
     return moves.some(
-      ({ request, state, changedAt }) => state.phase === "completed" && request.target === host && changedAt >= readAt,
+      ({ request, state, changedAt }) =>
+        state.phase === "completed" &&
+        request.target === host &&
+        !isBefore(timelineOf(this.#options.world.clock), changedAt, readAt),
     );
   }
 }

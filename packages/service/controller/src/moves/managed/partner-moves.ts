@@ -3,8 +3,8 @@
  * keeps its links for that time. The other guests get a record each, and no request of their own is sent.
  */
 import { haPartners, managedMoveLimits } from "@trunkline/migration";
-import { moveId } from "@trunkline/model";
-import type { CheckResult, MoveRequest, Snapshot, VmObservation, VmPlace } from "@trunkline/model";
+import { moveId, isBefore } from "@trunkline/model";
+import type { CheckResult, MoveRequest, Snapshot, VmObservation, VmPlace, Timeline } from "@trunkline/model";
 import { clusterOfHost } from "@trunkline/ports";
 import type { Journal, ManagedView } from "@trunkline/ports";
 import type { Arrival } from "@trunkline/scheduler";
@@ -48,7 +48,11 @@ export function withPartnerIds(world: InformedWorld, request: MoveRequest, plann
 }
 
 /** Returns the request as it was carried out, if another migration has taken its VM along while it waited. */
-export async function asTakenAlong(journal: Journal, request: MoveRequest): Promise<MoveRequest | undefined> {
+export async function asTakenAlong(
+  journal: Journal,
+  request: MoveRequest,
+  timeline: Timeline,
+): Promise<MoveRequest | undefined> {
   const { id, vm, target, asked } = request;
   const requestedAt = (await journal.findMove(id))?.createdAt ?? "";
   for (const { request: leader, changedAt } of await journal.pageMoves({
@@ -57,7 +61,9 @@ export async function asTakenAlong(journal: Journal, request: MoveRequest): Prom
     limit: limits.searchedMoves,
   })) {
     const partner = leader.manager?.partners?.find((one) => one.vm === vm && one.source !== target);
-    const isRelated = changedAt >= requestedAt || (asked.parent !== undefined && asked.parent === leader.asked.parent);
+    const isRelated =
+      !isBefore(timeline, changedAt, requestedAt) ||
+      (asked.parent !== undefined && asked.parent === leader.asked.parent);
     if (partner === undefined || leader.target !== target || !isRelated) continue;
     if (partner.move !== undefined && (await journal.findMove(partner.move)) !== undefined) return undefined;
     return { ...request, source: partner.source, asked: { ...asked, why: alongText(leader) } };

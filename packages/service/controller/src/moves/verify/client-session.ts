@@ -1,6 +1,6 @@
 import type { Fabric } from "@trunkline/fabric";
 import type { MoveFacts } from "@trunkline/migration";
-import { countText, messageOf } from "@trunkline/model";
+import { countText, messageOf, timestampAfter } from "@trunkline/model";
 import type { CheckResult, ClientFigures } from "@trunkline/model";
 import type { ProbeFigures, ProbeWatch, World } from "@trunkline/ports";
 import type { Listener, ListenerResult } from "./listener.ts";
@@ -107,7 +107,7 @@ class ClientSession implements Listener {
       answeredBefore: true,
       answeredAfter: figures.silentMs === 0,
       silenceMs: figures.longestGapMs,
-      lastAnswerAt: new Date(Date.parse(clock.timestamp()) - figures.silentMs).toISOString(),
+      lastAnswerAt: timestampAfter(clock.timestamp(), -figures.silentMs),
     } as const;
     const evidence = evidenceOf(this.#watched, figures, this.#silence);
     return { heard: [received], client: clientFigures(figures), evidence };

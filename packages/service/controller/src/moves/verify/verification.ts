@@ -1,6 +1,7 @@
 import { withConnectedNics } from "@trunkline/migration";
-import { hostName, messageOf } from "@trunkline/model";
+import { hostName, messageOf, isBefore, timestampAfter } from "@trunkline/model";
 import type { CheckResult, ClientFigures, MoveRequest, Unreached } from "@trunkline/model";
+import { timelineOf } from "@trunkline/ports";
 import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import type { JudgedMove } from "../judged-move.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
@@ -71,12 +72,12 @@ export async function startVerification(
   const nics = followAddresses(world, request, facts, AbortSignal.any([resumed.signal, stopped.signal]));
   const announce = async (): Promise<readonly CheckResult[]> =>
     (await Promise.all(nics.map(async (nic) => await nic.announce(request, stopped.signal)))).flat();
-  let switchOver: { readonly earliestMs: number; readonly announced: Promise<readonly CheckResult[]> } | undefined;
+  let switchOver: { readonly earliestAt: string; readonly announced: Promise<readonly CheckResult[]> } | undefined;
   const noteSwitchOver = (): NonNullable<typeof switchOver> => {
     listener.guestResumed();
     resumed.abort();
-    const earliestMs = Date.parse(world.clock.timestamp()) - (predicted?.downtimeMs ?? 0) - limits.earlierSilenceMs;
-    return (switchOver ??= { earliestMs, announced: announce() });
+    const earliestAt = timestampAfter(world.clock.timestamp(), -(predicted?.downtimeMs ?? 0) - limits.earlierSilenceMs);
+    return (switchOver ??= { earliestAt, announced: announce() });
   };
 
   return {
@@ -92,7 +93,7 @@ export async function startVerification(
       following?.catch(() => undefined);
     },
     result: async (askSignal) => {
-      const { earliestMs, announced } = noteSwitchOver();
+      const { earliestAt, announced } = noteSwitchOver();
       const answer = listener.isAnswered(listener.wasHeard ? limits.reachMs : limits.unheardMs);
       const broadcasts = listener.wasHeard ? undefined : broadcastsReceived(world, request, facts, askSignal);
       const [first, isAnswered] = await Promise.all([learning ?? learn(askSignal), answer]);
@@ -111,7 +112,7 @@ export async function startVerification(
       const { heard, client, evidence } = await listener.end();
       const received = heard.map((one) => ({
         ...one,
-        fellSilentEarlier: one.lastAnswerAt !== null && Date.parse(one.lastAnswerAt) < earliestMs,
+        fellSilentEarlier: one.lastAnswerAt !== null && isBefore(timelineOf(world.clock), one.lastAnswerAt, earliestAt),
       }));
       const further = await announced;
       const answered = await reachOf(world, { request, facts }, received, (await broadcasts) ?? [], askSignal);
