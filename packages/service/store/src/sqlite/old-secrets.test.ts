@@ -12,7 +12,7 @@ import { frozenClock, storeFolder } from "./store.fixture.ts";
 import type { StoreFolder } from "./store.fixture.ts";
 
 /** The schema of version 0.4.0, the last one with secrets in clear text. */
-const oldVersion = 27;
+const oldVersion = 26;
 
 const vm = vmId("00000000-0000-4000-8000-000000000001");
 const xml = `<source protocol='https' name='a' query='sig=hush-query'><cookies><cookie name='a'>hush-cookie</cookie></cookies></source>`;

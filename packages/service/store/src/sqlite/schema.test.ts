@@ -28,7 +28,7 @@ const firstSchema = [
 /** Releases up to this version stored definitions without the identity of their disks. */
 const versionBeforeDisks = 15;
 const versionBeforeDiskMoves = 20;
-const releasedVersions = [6, 15, 24, 25, 26, 27];
+const releasedVersions = [6, 15, 24, 25, 26];
 
 let folder: StoreFolder;
 beforeEach(() => {
