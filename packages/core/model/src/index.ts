@@ -83,3 +83,4 @@ export * from "./drill-vm.ts";
 export * from "./text/actor-text.ts";
 export * from "./hosts/migration-settings.ts";
 export * from "./timeline.ts";
+export * from "./proxmox-rule.ts";

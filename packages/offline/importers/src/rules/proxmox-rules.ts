@@ -1,4 +1,5 @@
 /** Reads `pvesh get /cluster/ha/rules --output-format json` (PVE::HA::Rules in pve-ha-manager). */
+import { proxmoxRuleMeaning } from "@trunkline/model";
 import type { EstateVm } from "../estate.ts";
 import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
@@ -32,11 +33,11 @@ export function proxmoxRules(sheets: readonly Sheet[], vms: readonly EstateVm[],
       return found;
     });
     const rule = { name: row.text("name"), vms: members, isEnabled: row.flag("disable") !== true };
-    if (row.text("type") === "resource-affinity")
-      return { ...rule, kind: row.text("affinity") === "negative" ? "apart" : "together", level: "must", hosts: [] };
+    const meaning = proxmoxRuleMeaning(row.text("type"), row.text("affinity"), row.flag("strict") === true);
+    if (meaning.kind === "unknown") throw row.wrong(meaning.field, meaning.why);
     // A priority may follow the name of a node.
     const hosts = partsOf(row.text("nodes")).map((node) => node.replace(/:\d+$/, ""));
-    return { ...rule, kind: "on", level: row.flag("strict") === true ? "must" : "should", hosts };
+    return { ...rule, ...meaning, hosts: meaning.kind === "on" || meaning.kind === "off" ? hosts : [] };
   });
 }
 

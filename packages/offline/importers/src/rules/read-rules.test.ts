@@ -63,6 +63,24 @@ describe("rules of Proxmox VE", () => {
     });
     expect(() => rulesOf([listOf(rules)], [])).toThrow("a.json, entry 1, field resources: the VM 100 is in none");
   });
+
+  const onNode = { rule: "a", type: "node-affinity", nodes: "pve1", resources: "vm:100" };
+
+  it("keep a VM away from the nodes of a negative rule", () => {
+    const rules = [
+      { ...onNode, affinity: "negative", strict: 1 },
+      { ...onNode, rule: "b", affinity: "negative" },
+    ];
+    expect(shown(rulesOf([listOf(rules)], vmsOf([]))).rules).toEqual(["a must off web pve1", "b should off web pve1"]);
+  });
+
+  it.each([
+    [{ affinity: "neutral" }, 'field affinity: its affinity "neutral"'],
+    [{ type: "rack-affinity" }, 'field type: its type "rack-affinity"'],
+    [{ type: "resource-affinity", affinity: "" }, "neither positive nor negative"],
+  ])("are refused if their meaning is unknown: %j", (change, message) => {
+    expect(() => rulesOf([listOf([{ ...onNode, ...change }])], vmsOf([]))).toThrow(message);
+  });
 });
 
 describe("rules of vSphere", () => {

@@ -1,5 +1,5 @@
 /** Converts the rules of Proxmox's HA manager, and the groups that version 8 has instead. Pure. */
-import { hostName } from "@trunkline/model";
+import { hostName, proxmoxRuleMeaning } from "@trunkline/model";
 import type { ManagedRule, VmId } from "@trunkline/model";
 import { wordsOf } from "./answers.ts";
 import type { HaGroup, HaResource, HaRule } from "./answers.ts";
@@ -29,15 +29,17 @@ export function haRulesOf({ resources, rules, groups }: HaConfig, cluster: Clust
     const [members, isStrict] = [wordsOf(rule.resources), rule.strict === true];
     const isEnabled = rule.disable !== true && Object.keys(rule.errors ?? {}).length === 0;
     const vms = members.flatMap((sid) => cluster.vms.get(sid) ?? []);
-    const isNegative = affinity === "negative";
-    if (type === "resource-affinity")
-      return vms.length < 2
-        ? []
-        : [{ name, kind: isNegative ? "apart" : "together", level: "must", vms, hosts: [], isEnabled }];
-    if (type !== "node-affinity") unknown.push(name);
-    if (type !== "node-affinity" || vms.length === 0) return [];
-    if (isNegative)
-      return [{ name, kind: "off", level: "must", vms, hosts: prioritiesOf(nodes).map(({ node }) => node), isEnabled }];
+    const meaning = proxmoxRuleMeaning(type, affinity, isStrict);
+    if (meaning.kind === "unknown") {
+      unknown.push(`the HA rule ${name} is left out, because ${meaning.why}`);
+      return [];
+    }
+    const { kind, level } = meaning;
+    if (kind === "apart" || kind === "together")
+      return vms.length < 2 ? [] : [{ name, kind, level, vms, hosts: [], isEnabled }];
+    if (vms.length === 0) return [];
+    if (kind === "off")
+      return [{ name, kind, level: "must", vms, hosts: prioritiesOf(nodes).map(({ node }) => node), isEnabled }];
     return nodeRules({ name, nodes, isStrict, isEnabled }, members, (sid) => !staying.has(sid), cluster);
   });
   return { rules: [...ofGroups, ...ofRules], unknown };

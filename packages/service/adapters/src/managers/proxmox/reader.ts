@@ -119,8 +119,7 @@ export class ProxmoxReader {
       hosts.filter((host) => host.silent === undefined && !host.isInMaintenance).map(({ name }) => name),
     );
     const { rules, unknown } = haRulesOf(settings.ha, { vms: ids, available });
-    for (const name of unknown)
-      remarks.push({ message: `the HA rule ${name} has a type that Trunkline does not know` });
+    for (const message of unknown) remarks.push({ message });
     this.#hosts = new Map(hosts.map((host) => [host.name, host]));
     this.#vms = new Map(vms.map((vm) => [vm.key, vm]));
     return {
