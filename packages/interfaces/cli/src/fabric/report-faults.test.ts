@@ -2,7 +2,7 @@
 import { reportPage, verdictOf } from "@trunkline/report";
 import type { FabricReport } from "@trunkline/report";
 import { expect, test } from "vitest";
-import { add, all, replace, serious, siteReport, texts, trunk } from "./small-site.fixture.ts";
+import { add, all, replace, reportOf, serious, siteReport, texts, trunk } from "./small-site.fixture.ts";
 import type { Edit } from "./small-site.fixture.ts";
 
 const hostPorts = (settings: string): Edit => add("a2", `interface range Te1/0/1-2; ${settings}`);
@@ -218,6 +218,18 @@ test.each([
   const problems = serious(await siteReport(fault));
   expect(problems[0]?.advice ?? problems[0]?.commands[0]).toBeDefined();
   expect(problems.flatMap(({ commands }) => commands).filter((line) => !line.startsWith("!"))).toEqual(expected);
+});
+
+test("with VTP, a VLAN that the configuration lists is defined, and the others are unknown", async () => {
+  const config = (name: string, vlan: number): readonly [string, string] => [
+    name,
+    `version 17.9\nhostname ${name}\nvlan ${vlan}\ninterface Gi1/0/1\n switchport mode trunk\n switchport trunk allowed vlan 1200,1300\nend\n`,
+  ];
+  const { switchVlans } = await reportOf(new Map([config("a1", 1200), config("a2", 1300)]));
+  expect(switchVlans?.rows.map(({ vlan, cells }) => [vlan, ...cells.map(({ state }) => state)])).toEqual([
+    [1200, "ok", "unknown"],
+    [1300, "unknown", "ok"],
+  ]);
 });
 
 test("a command that works in the fabric, but not in the configuration, is not printed", async () => {

@@ -224,7 +224,10 @@ export function switchMatrix(index: FabricIndex, sources: ReportSources, problem
     unreadLinesOf(sources).filter(({ port }) => port === undefined),
     ({ device }) => device,
   );
-  const judges = switches.map((device) => vlanJudge(index, device, lines.get(device.name) ?? [], problems));
+  const judges = switches.map((device) => {
+    const listed = sources.switches?.configs.get(device.name)?.vlans.keys();
+    return vlanJudge(index, device, new Set(device.vlans ?? listed), lines.get(device.name) ?? [], problems);
+  });
   const rows = bridgedSegments(index)
     .toSorted((left, right) => left.vlan - right.vlan)
     .map(({ name, vlan }): MatrixRow => ({
@@ -244,14 +247,15 @@ export function switchMatrix(index: FabricIndex, sources: ReportSources, problem
 const plainCells = { ok: { state: "ok" }, absent: { state: "absent" }, undefined: { state: "undefined" } } as const;
 const unlisted: MatrixCell = { state: "unknown", why: "the configuration does not list its VLANs" };
 
+/** @param defined may be incomplete, as with VTP. */
 function vlanJudge(
   index: FabricIndex,
   device: Device,
+  defined: ReadonlySet<number>,
   lines: readonly PlacedLine[],
   problems: readonly Problem[],
 ): (segment: string) => MatrixCell {
   const tunnels = problems.filter(({ rule, subjects }) => rule === "vxlan" && subjects[0] === device.name);
-  const defined = new Set(device.vlans);
   const missing = new Set(undefinedVlans(index, device).flatMap(({ vlan, user }) => (user === "none" ? [] : [vlan])));
   return (segment) => {
     const vlan = index.vlanOf(segment, device.name);
@@ -259,7 +263,7 @@ function vlanJudge(
     const problem = tunnels.find(({ subjects }) => subjects.includes(segment));
     if (problem !== undefined)
       return { state: problem.certainty === "yes" ? "cut" : "unknown", why: problem.message, problem: problem.number };
-    if (device.vlans === undefined) return unlisted;
+    if (device.vlans === undefined && !defined.has(vlan)) return unlisted;
     const line = defined.has(vlan) ? lines.find((one) => concerns(one, vlan)) : undefined;
     if (line !== undefined) return { state: "unknown", why: unreadText(line) };
     if (defined.has(vlan)) return plainCells.ok;
