@@ -241,7 +241,8 @@ function headline(report: MoveReport): string {
         ? `${name} ${isOff ? "is already" : "already runs"} on ${report.runsOn ?? report.target}; nothing to do`
         : `${name} ${colours.green("migrated")} from ${report.source} to ${report.target}`;
     case "refused":
-      return `${name} was ${colours.yellow("not migrated")}: nothing was changed, ${where}`;
+      // A refusal without a host has its reason below, for example that the VM is off.
+      return `${name} was ${colours.yellow("not migrated")}: nothing was changed${isOff || report.runsOn !== null ? `, ${where}` : ""}`;
     case "failed":
       return `the migration of ${name} to ${report.target} ${colours.red("failed")}; ${report.runsOn === null && !isOff ? "the VM runs on neither host" : where}`;
     case "cancelled":
