@@ -26,6 +26,7 @@ export type { ControllerFault } from "./power/controller-files.ts";
 export type { LabPower } from "./power/lab-power.ts";
 export { serveRedfish } from "./power/redfish/server.ts";
 export type { RedfishServer } from "./power/redfish/server.ts";
+export { labFolder } from "./state/lab-folder.ts";
 export { listLabs } from "./state/list-labs.ts";
 export { labStatus } from "./status.ts";
 export type { LabOptions, LabStatus } from "./lab-status.ts";

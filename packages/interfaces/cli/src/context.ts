@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { listLabs } from "@trunkline/lab";
 import { TrunklineError, noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
+import { joinUnnamedLab } from "./access/unnamed-lab.ts";
+import { note } from "./output/note.ts";
 
 export interface GlobalOptions {
   readonly json?: boolean;
@@ -25,6 +27,7 @@ export async function resolveInventory(options: GlobalOptions): Promise<Inventor
   const file = inventoryFile(options);
   if (file !== undefined) return (await import("./access/read-hosts.ts")).readInventory(file);
   const name = chosenLab(options);
+  if (name !== undefined && !namesHosts(options)) joinUnnamedLab(name, stateFolder(options));
   if (name !== undefined) return (await import("./access/read-hosts.ts")).labInventory(name);
   const labs = options.ownHosts === true ? [] : listLabs();
   const [only] = labs;
@@ -43,7 +46,7 @@ const inventoryFile = (options: GlobalOptions): string | undefined =>
   options.inventory ?? (options.lab === undefined ? process.env["TRUNKLINE_INVENTORY"] : undefined);
 
 /** Returns the named lab, or the only running lab. Returns undefined if an inventory is named or hosts were added. */
-function chosenLab(options: GlobalOptions): string | undefined {
+export function chosenLab(options: GlobalOptions): string | undefined {
   if (inventoryFile(options) !== undefined) return undefined;
   const named = options.lab ?? process.env["TRUNKLINE_LAB"];
   if (named !== undefined) return named;
@@ -56,8 +59,9 @@ export async function inventoryOrNone(options: GlobalOptions): Promise<Inventory
   try {
     return await resolveInventory(options);
   } catch (error) {
-    if (!namesHosts(options) && error instanceof TrunklineError && error.code === "inventory.missing") return noHosts;
-    throw error;
+    if (namesHosts(options) || !(error instanceof TrunklineError) || error.code !== "inventory.missing") throw error;
+    if ("lab" in error.details) note(`Using no lab, because ${error.message}.`);
+    return noHosts;
   }
 }
 

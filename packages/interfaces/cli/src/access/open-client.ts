@@ -4,12 +4,13 @@
  */
 import type { Client } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
-import { namesHosts, resolveInventory } from "../context.ts";
+import { chosenLab, namesHosts, namesState, resolveInventory, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import type { AccessOptions } from "./embedded-service.ts";
 import { requestTimeout } from "./request-timeout.ts";
 import { runningService } from "./running-service.ts";
 import type { RunningService } from "./running-service.ts";
+import { joinUnnamedLab } from "./unnamed-lab.ts";
 import { withWaitingNotes } from "./waiting-notes.ts";
 import { note } from "../output/note.ts";
 
@@ -26,6 +27,8 @@ export async function withClient<T>(
   const explained = (client: Client): Client => (options.json === true ? client : withWaitingNotes(client, note));
   const running = await runningService(options);
   if (running !== undefined) {
+    const lab = running.isNamed || namesHosts(options) || namesState(options) ? undefined : chosenLab(options);
+    if (lab !== undefined) joinUnnamedLab(lab, stateFolder(options));
     if (!running.isNamed) await refuseOtherHosts(options, running);
     return await work({ client: explained(running.client), isEmbedded: false });
   }

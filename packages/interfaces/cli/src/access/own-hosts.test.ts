@@ -6,9 +6,11 @@ import { openStore } from "@trunkline/store";
 import { hostName } from "@trunkline/model";
 import type { Command } from "commander";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { stateFolder } from "../context.ts";
+import { inventoryOrNone, resolveInventory, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { programOf } from "../program.ts";
+import { announceFile } from "../serve/announcement.ts";
+import { joinUnnamedLab } from "./unnamed-lab.ts";
 
 const root = mkdtempSync(join(tmpdir(), "trunkline-own-hosts-"));
 const defaultFolder = join(root, "state", "trunkline");
@@ -22,6 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.unstubAllEnvs();
+  vi.restoreAllMocks();
   rmSync(root, { recursive: true });
 });
 
@@ -60,4 +63,16 @@ it("commands use the running lab until the user has added hosts", async () => {
   expect(await folderOf("host", "list", "--lab", "demo")).toBe("/labs/demo");
   expect(await folderOf("lab", "list")).toBe("/labs/demo");
   await store.close();
+});
+
+it("a command names the lab that it chooses, and leaves the lab of another controller alone", async () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const state = join(root, "new");
+  joinUnnamedLab("demo", state);
+  expect(write).toHaveBeenLastCalledWith(expect.stringContaining("Using the lab demo"));
+
+  announceFile(join(root, "labs", "demo"), "http://127.0.0.1:1", null);
+  await expect(resolveInventory({ state })).rejects.toThrow("the lab demo has another controller");
+  expect((await inventoryOrNone({ state })).hosts).toEqual([]);
+  expect(write).toHaveBeenLastCalledWith(expect.stringContaining("Using no lab"));
 });

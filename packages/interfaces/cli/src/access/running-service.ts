@@ -6,13 +6,13 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createBriefClient, userHeader } from "@trunkline/api";
 import type { Client, Transport } from "@trunkline/api";
-import { startTimeOf } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import { setTimeout as sleep } from "node:timers/promises";
 import { journalPath, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { version } from "../version.ts";
 import { note } from "../output/note.ts";
+import { announced } from "./announced.ts";
 import { httpTransport } from "./http-transport.ts";
 import { userName } from "./user-name.ts";
 import { limits } from "../limits.ts";
@@ -39,30 +39,6 @@ export function announcedService(options: GlobalOptions): RunningService | undef
   if (named !== undefined) return connectTo(named, options, true);
   const service = announced(stateFolder(options));
   return service === undefined ? undefined : connectTo(service.url, options, false, service.certificate);
-}
-
-/**
- * Address of a running service, in a file beside its journal. Commands can read this file without loading a database.
- * The start time of the process reveals a file that a dead process left.
- */
-export interface Announcement {
-  readonly pid: number;
-  readonly started: string;
-  readonly url: string;
-  /** SHA-256 fingerprint. Null for plain HTTP. Commands then need neither the authority nor the name in the certificate. */
-  readonly certificate?: string | null;
-}
-
-export const announcementFile = (folder: string): string => join(folder, "service.json");
-
-export function announced(folder: string): Announcement | undefined {
-  try {
-    const announcement = JSON.parse(readFileSync(announcementFile(folder), "utf8")) as Announcement;
-    return startTimeOf(announcement.pid) === announcement.started ? announcement : undefined;
-  } catch {
-    // The file is missing or incomplete. The journal also contains the address.
-    return undefined;
-  }
 }
 
 async function holderUrl(path: string): Promise<string | undefined> {

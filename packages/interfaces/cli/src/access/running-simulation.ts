@@ -24,7 +24,7 @@ export async function chooseSimulation(program: Command, command: Command): Prom
   const folder = stateFolder(options);
   const simulation = simulationFolder(folder);
   if (!existsSync(simulation)) return;
-  const { announced } = await import("./running-service.ts");
+  const { announced } = await import("./announced.ts");
   if (announced(simulation) === undefined || announced(folder) !== undefined || (await hasOwnHosts(folder))) return;
   if (!namesState(options) && options.json !== true) note("using the simulated cluster");
   program.setOptionValue("state", simulation);

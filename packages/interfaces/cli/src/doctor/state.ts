@@ -7,7 +7,7 @@ import { inspectStore, isNewestSchema, journalHolder, openPostgres, refuseDamage
 import { refuseLostStore } from "../access/lost-store.ts";
 import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import { httpTransport } from "../access/http-transport.ts";
-import { announced } from "../access/running-service.ts";
+import { announced } from "../access/announced.ts";
 import { databaseOf, openStateStore } from "../access/state-store.ts";
 import type { Database } from "../access/state-store.ts";
 import { restoreKeyFix, unreadableSecrets, wrongKeyText } from "../access/unreadable-secrets.ts";

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { announcementFile, localTokenFile } from "../access/running-service.ts";
+import { announcementFile } from "../access/announced.ts";
+import { localTokenFile } from "../access/running-service.ts";
 import { announceFile, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
 
 it("a controller removes its own token and address from the state folder, but not those of another process", () => {

@@ -3,8 +3,9 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { writeOwn } from "@trunkline/config";
 import { startTimeOf } from "@trunkline/store";
 import type { AssembleOptions } from "./assemble.ts";
-import { announcementFile, localTokenFile } from "../access/running-service.ts";
-import type { Announcement } from "../access/running-service.ts";
+import { announcementFile } from "../access/announced.ts";
+import { localTokenFile } from "../access/running-service.ts";
+import type { Announcement } from "../access/announced.ts";
 
 /**
  * Files written by this process. A second process that cannot use the folder must not delete the files of the first.

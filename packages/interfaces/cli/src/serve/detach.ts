@@ -7,7 +7,7 @@ import { makeFolder } from "@trunkline/config";
 import { journalHolder, startTimeOf } from "@trunkline/store";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import { firstTokenFile } from "../access/lost-store.ts";
-import { announced } from "../access/running-service.ts";
+import { announced } from "../access/announced.ts";
 import { limits } from "../limits.ts";
 import { note, printJson } from "../output/print.ts";
 import { servedJournal } from "./serve.ts";

@@ -16,15 +16,25 @@ import { StoreWatch } from "@trunkline/controller";
 import type { Collector, Service } from "@trunkline/controller";
 import { ServedCertificate, createAdminToken, listen, mintCredential } from "@trunkline/server";
 import type { MintedCredential, Stories } from "@trunkline/server";
-import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
+import { TrunklineError, noHosts, commandLine, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
 import { reachOf, unfitToLead } from "@trunkline/election";
 import { assemble } from "./assemble.ts";
 import { firstTokenFile, forgetStoreInUse, noteStoreInUse } from "../access/lost-store.ts";
-import { announced } from "../access/running-service.ts";
+import { announced } from "../access/announced.ts";
 import type { StateStore } from "../access/state-store.ts";
-import { inventoryOrNone, journalPath, stateFolder, defaultFolder } from "../context.ts";
+import { hasOwnHosts } from "../access/own-hosts.ts";
+import { controllerFolderOf } from "../access/unnamed-lab.ts";
+import {
+  chosenLab,
+  namesHosts,
+  namesState,
+  inventoryOrNone,
+  journalPath,
+  stateFolder,
+  defaultFolder,
+} from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note, printJson, printText } from "../output/print.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
@@ -190,6 +200,9 @@ async function run(serving: Serving): Promise<void> {
       void new ServedCertificate(certificate).watch(abortController.signal);
     }
     announceFile(folder, url, announce.certificate);
+    const lab = await labOf(options, config, folder);
+    if (lab !== undefined && announced(controllerFolderOf(lab)) === undefined)
+      announceFile(controllerFolderOf(lab), url, announce.certificate);
     const storedIn = store.keyOf === undefined ? folder : (config.store?.url ?? folder);
     if (demo === undefined || adminToken === undefined)
       printStart({ options, config, folder, storedIn, url, adminToken, world, logger });
@@ -268,7 +281,7 @@ function forgetSimulation(path: string): void {
 }
 
 async function worldOf(options: ServeOptions, config: ServiceConfig, folder: string): Promise<World> {
-  if (options.simulated !== true) return realWorld(await inventoryOf(options, config), folder);
+  if (options.simulated !== true) return realWorld(await inventoryOf(options, config, folder), folder);
   if (options.seed !== undefined && !/^\d{1,9}$/.test(options.seed))
     throw new TrunklineError("usage.invalid", `--seed ${options.seed} is not a whole number`);
   const seed = Number(options.seed ?? "1");
@@ -276,9 +289,18 @@ async function worldOf(options: ServeOptions, config: ServiceConfig, folder: str
   return new SimulatedCluster({ ...demoCluster(seed), seed, clock: systemClock }).connect("controller").world;
 }
 
-async function inventoryOf(options: ServeOptions, config: ServiceConfig): Promise<Inventory> {
+async function inventoryOf(options: ServeOptions, config: ServiceConfig, folder: string): Promise<Inventory> {
   if (config.inventory !== undefined && options.inventory === undefined) return readInventory(config.inventory);
-  return await inventoryOrNone(options);
+  const isKeptFromLab = chosenLab(options) !== undefined && (await labOf(options, config, folder)) === undefined;
+  return isKeptFromLab ? noHosts : await inventoryOrNone({ ...options, state: folder });
+}
+
+/** Returns the lab whose hosts this controller wants. A named state folder with added hosts does not belong to a lab. */
+async function labOf(options: ServeOptions, config: ServiceConfig, folder: string): Promise<string | undefined> {
+  const lab = options.simulated === true || config.inventory !== undefined ? undefined : chosenLab(options);
+  if (lab === undefined || namesHosts(options)) return lab;
+  const isFolderNamed = namesState(options) || folder !== stateFolder(options);
+  return isFolderNamed && (await hasOwnHosts(folder)) ? undefined : lab;
 }
 
 function tlsOf({ listen: { tls } }: ServiceConfig): { readonly cert: string; readonly key: string } | undefined {
