@@ -1,6 +1,6 @@
 /** Duties of a hypervisor that copies disks on its host. Every clause leaves the VM running, without a copy. */
 import type { HostName, VmId } from "@trunkline/model";
-import type { DiskImageRef, DiskJobs, DiskPlaces, Hypervisor, World } from "@trunkline/ports";
+import type { DiskImageRef, DiskJobs, DiskPlaces, Hypervisor, PoolFolder, World } from "@trunkline/ports";
 import { limits } from "./limits.ts";
 import { demand, demandEqual, demandRefusal, never, unknownVm } from "./clause.ts";
 
@@ -65,6 +65,21 @@ export const diskContract: readonly DiskClause[] = [
       demandEqual(await placesOf(harness), before, "the images after the cancellation");
       demand((await host.roomFor(to.path, never))?.hasFile === true, "the new image stays");
       await host.removeVolume(to.path, never);
+    },
+  },
+  {
+    duty: "a folder lists a marker only while it exists, also with two users at once",
+    check: async (harness) => {
+      const look = async (folder: PoolFolder): Promise<void> => {
+        const name = await folder.withMarker(async (marker) => {
+          await folder.refresh();
+          demand((await folder.file(marker))?.modifiedNs !== undefined, "the marker is listed with its time");
+          return marker;
+        });
+        await folder.refresh();
+        demandEqual(await folder.file(name), undefined, "the marker after the work");
+      };
+      await Promise.all([0, 1].map(async () => await hypervisorOf(harness).inFolder(harness.folder, look, never)));
     },
   },
   {

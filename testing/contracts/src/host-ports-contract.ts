@@ -159,6 +159,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         uptimeS: await system.uptimeS(never),
         bootId: await system.bootId(never),
         vmStarters: await system.vmStarters(never),
+        openLibvirt: await system.openLibvirt("qemu:///system", never),
         cockpitPort: await system.cockpitPort(never),
         migrationPorts: await system.migrationPorts(never),
         listening: resources.listening,

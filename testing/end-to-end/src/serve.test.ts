@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { announcementFile } from "../../../packages/interfaces/cli/src/access/running-service.ts";
+import { announcementFile } from "../../../packages/interfaces/cli/src/access/announced.ts";
 import { RunningCommand } from "./testing/command.fixture.ts";
 
 let folder: string;

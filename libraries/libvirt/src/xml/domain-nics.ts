@@ -29,6 +29,8 @@ export interface DomainNic {
   readonly target?: string;
   /** `down`: the guest sees a NIC without a cable. */
   readonly linkState?: string;
+  /** `yes`: the port reaches no other isolated port of its bridge. */
+  readonly isolated?: string;
 }
 
 export function readNics(devices: XmlElement | undefined): readonly DomainNic[] {
@@ -56,6 +58,7 @@ export function readNics(devices: XmlElement | undefined): readonly DomainNic[] 
       ...present("model", attribute(find(nic, "model"), "type")),
       ...present("mtu", integerOf(attribute(find(nic, "mtu"), "size"), "The MTU of an <interface>")),
       ...present("teaming", attribute(find(nic, "teaming"), "type")),
+      ...present("isolated", attribute(find(nic, "port"), "isolated")),
       ...present("linkState", attribute(find(nic, "link"), "state")),
       ...present("target", attribute(find(nic, "target"), "dev")),
     };

@@ -11,6 +11,8 @@ export interface NetworkDescription {
   readonly forwardMode?: string;
   readonly bridge?: string;
   readonly virtualPort?: string;
+  /** `yes`: the ports of the guests do not reach each other. */
+  readonly isolated?: string;
   readonly mtu?: number;
   readonly vlanTags: readonly number[];
   readonly portGroups: readonly NetworkPortGroup[];
@@ -41,6 +43,7 @@ export function parseNetwork(xml: string): NetworkDescription {
     ...present("forwardMode", forward === undefined ? undefined : (attribute(forward, "mode") ?? "nat")),
     ...present("bridge", attribute(find(network, "bridge"), "name")),
     ...present("virtualPort", attribute(find(network, "virtualport"), "type")),
+    ...present("isolated", attribute(find(network, "port"), "isolated")),
     ...present("mtu", integerOf(attribute(find(network, "mtu"), "size"), "The MTU of a <network>")),
     vlanTags: vlanTagsOf(network),
     portGroups: findAll(network, "portgroup").map((group) => ({

@@ -1,6 +1,6 @@
 import { countText } from "./text/count-text.ts";
 import { propertiesOf } from "./check-tables/rules.ts";
-import type { CheckResult, Unknown } from "./records/check.ts";
+import type { CheckResult, Finding, Unknown } from "./records/check.ts";
 
 export const isBlocked = (checks: readonly CheckResult[]): boolean =>
   checks.some((check) => check.severity === "block");
@@ -17,6 +17,10 @@ export const doubtsOf = (checks: readonly CheckResult[]): readonly CheckResult[]
     (check) =>
       isRisk(check) || ((check.severity === "unknown" || check.severity === "warn") && isAbout("network", check)),
   );
+
+/** Returns the findings that a person has accepted. */
+export const acceptedIn = (checks: readonly CheckResult[]): readonly Finding[] =>
+  checks.flatMap(({ rule, subject, isAccepted }) => (isAccepted === true ? { rule, subject } : []));
 
 /** Groups the unknown checks of VMs by their topic. Every summary that allows a move shows the result. */
 export function unknownsOf(

@@ -180,6 +180,10 @@ export const errorTable = {
     meaning: "The VM has no stored definition, so it disappears when it stops.",
     hint: "Store the definition on the host of the VM: virsh dumpxml VM | virsh define /dev/stdin; or stop the VM anyway with: trunkline vm shutdown VM --may-vanish",
   },
+  "vm.runs-trunkline": {
+    meaning: "Trunkline runs in this VM, so it could neither finish its work nor start the VM again.",
+    hint: "Migrate the VM instead. To stop it anyway, run on its host: virsh shutdown VM",
+  },
   "console.none": {
     meaning: "The VM has no console of this type.",
     hint: "Add a console with virsh edit, and restart the VM.",

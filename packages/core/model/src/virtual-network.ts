@@ -7,6 +7,8 @@ export interface VirtualNetwork {
   readonly forward?: NetworkForward;
   /** True if the network uses Open vSwitch (`<virtualport type='openvswitch'/>`). */
   readonly isOpenVSwitch?: boolean;
+  /** True if its VMs do not reach each other (`<port isolated='yes'/>`). */
+  readonly isolatesPorts?: boolean;
   readonly mtu?: number;
   readonly vlans?: readonly number[];
   readonly portGroups?: readonly PortGroup[];

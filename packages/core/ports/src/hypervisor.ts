@@ -37,7 +37,7 @@ import type {
   VmSummary,
 } from "@trunkline/model";
 import type { DiskJobs } from "./disk-jobs.ts";
-import type { StoragePools } from "./storage-pools.ts";
+import type { PoolFolder, StoragePools } from "./storage-pools.ts";
 import type { VmConsoleLine } from "./vm-console.ts";
 import type { VmSnapshots } from "./vm-snapshots.ts";
 
@@ -128,6 +128,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   diskSizes(vm: VmId, disks: readonly string[], signal: AbortSignal): Promise<readonly DiskSize[] | undefined>;
   /** Returns the space for a file at this path. Undefined if no active storage pool contains its folder. */
   roomFor(path: string, signal: AbortSignal): Promise<StorageRoom | undefined>;
+  /** Looks into a folder through its storage pool. A folder without one gets a transient pool during the work. */
+  inFolder<T>(folder: string, work: (folder: PoolFolder) => Promise<T>, signal: AbortSignal): Promise<T>;
   /**
    * Returns the images of all running and defined VMs. `fileName` excludes VMs whose definition does not contain this
    * file name.

@@ -24,6 +24,20 @@ export interface StoragePools {
   imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]>;
 }
 
+export interface PoolFolder {
+  /** Makes libvirt list the folder again. */
+  refresh(): Promise<void>;
+  /** Undefined if the last listing lacks the file. */
+  file(name: string): Promise<PoolFile | undefined>;
+  /** Creates an empty volume with a random name, and removes it after the work. */
+  withMarker<T>(work: (name: string) => Promise<T>): Promise<T>;
+}
+
+export interface PoolFile {
+  /** Time of the last write by the clock of the storage. Undefined: not reported. */
+  readonly modifiedNs: bigint | undefined;
+}
+
 /** Returns true if any of the images is on storage that does not answer, and undefined if one could not be tested. */
 export type StallTest = (images: readonly DiskBacking[]) => Promise<boolean | undefined>;
 

@@ -65,7 +65,7 @@ export * from "./power/settings.ts";
 export * from "./power/steps.ts";
 export * from "./rates/link-yield.ts";
 export * from "./rates/share-rates.ts";
-export { privateNetworkRule } from "./rules/private-network.ts";
+export { isolatedPortsOf, privateNetworkRule } from "./rules/private-network.ts";
 export { RuleIndex, placementRule } from "./rules/rule-index.ts";
 export { ruleText } from "./rules/rule-text.ts";
 export { improveByGain } from "./search/improve.ts";

@@ -87,6 +87,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "vm.no-place": 409,
   "vm.busy": 409,
   "vm.transient": 409,
+  "vm.runs-trunkline": 409,
   "console.none": 409,
   "move.refused": 409,
   "move.failed": 409,

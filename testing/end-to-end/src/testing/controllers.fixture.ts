@@ -13,8 +13,9 @@ import type { Client } from "@trunkline/api";
 import { assert } from "@trunkline/model";
 import type { SimulatedCluster } from "@trunkline/simulator";
 import { httpTransport } from "../../../../packages/interfaces/cli/src/access/http-transport.ts";
-import { announcementFile, localTokenFile } from "../../../../packages/interfaces/cli/src/access/running-service.ts";
-import type { Announcement } from "../../../../packages/interfaces/cli/src/access/running-service.ts";
+import { announcementFile } from "../../../../packages/interfaces/cli/src/access/announced.ts";
+import { localTokenFile } from "../../../../packages/interfaces/cli/src/access/running-service.ts";
+import type { Announcement } from "../../../../packages/interfaces/cli/src/access/announced.ts";
 import { serveCluster } from "./shared-cluster.fixture.ts";
 
 const program = fileURLToPath(new URL("./controller.fixture.ts", import.meta.url));

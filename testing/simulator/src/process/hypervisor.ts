@@ -30,6 +30,7 @@ import type {
   HypervisorEvent,
   ImageUser,
   NewVolume,
+  PoolFolder,
   StoragePoolReading,
   StoragePools,
   StorageRoom,
@@ -319,6 +320,30 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
 
   async roomFor(path: string, signal: AbortSignal): Promise<StorageRoom | undefined> {
     return await this.#ask({ name: "facts", doing: "report its free storage", signal }, (host) => roomFor(host, path));
+  }
+
+  async inFolder<T>(folder: string, work: (folder: PoolFolder) => Promise<T>, signal: AbortSignal): Promise<T> {
+    const ask = async <Answer>(answer: (host: Host) => Answer): Promise<Answer> =>
+      await this.#ask({ name: "facts", doing: `look into ${folder}`, signal }, answer);
+    const { spec, shared } = await ask((host) => host);
+    const marker = (): string => {
+      const path = shared.storage.addMarker(spec, folder);
+      if (path === undefined) throw new TrunklineError("host.failed", `${this.host} has no folder ${folder}`);
+      return path;
+    };
+    return await work({
+      refresh: async () => await ask(() => undefined),
+      file: async (name) =>
+        await ask(() => {
+          const path = `${folder}/${name}`;
+          const exists = (shared.storage.find(spec, path) ?? shared.storage.markerInode(spec, path)) !== undefined;
+          return exists ? { modifiedNs: 0n } : undefined;
+        }),
+      withMarker: async (withName) => {
+        const path = marker();
+        return await withName(path.slice(folder.length + 1)).finally(() => shared.storage.removeMarker(spec, path));
+      },
+    });
   }
 
   async storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]> {

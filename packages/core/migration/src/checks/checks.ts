@@ -19,16 +19,19 @@ import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
 import { backingFilesTravel, dataFilesShared } from "./storage/image-contents.ts";
 import { listenersOpen } from "./listening.ts";
+import { portsStayIsolated } from "./network/isolated-ports.ts";
 import { migrationNetwork } from "./network/migration-network.ts";
 import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
+import { peerUriOpens } from "./peer-uri.ts";
 import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
 import { selinuxChecks } from "./storage/selinux.ts";
 import { sharedFoldersOnTarget } from "./storage/shared-folders.ts";
 import { snapshotsTravel } from "./storage/snapshots.ts";
 import { disksReachable } from "./storage/storage.ts";
 import { variablesNotOverwritten } from "./storage/uefi-variables.ts";
+import { blockUnproven } from "./unproven.ts";
 import { knownProblems } from "./version-checks.ts";
 import { comparedWithPackets, vlansReachTarget } from "./network/vlan-verdict.ts";
 import { mappedNetworksMatch } from "./network/network-mapping.ts";
@@ -55,7 +58,7 @@ export function checkVm(
         ...checkVm("start", facts, others).map(whileOff),
       ]);
     case "start":
-      return worstFirst([...snapshotsTravel(facts), ...checkStart(facts, others)]);
+      return worstFirst([...blockUnproven(snapshotsTravel(facts)), ...checkStart(facts, others)]);
     case "restart":
       return checkStart(facts, [...others, ...restartLosses(facts)]).filter(
         ({ rule }) => propertiesOf(rule).applies !== "planned",
@@ -117,10 +120,12 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...vlansReachTarget({ ...facts, vm: withConnectedNics(withTargetVlans(facts)) }),
   ...guestTrafficPasses(facts),
   ...bridgesForward(facts),
+  ...portsStayIsolated(facts),
 ];
 
 const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   ...controllerVm(facts),
+  ...peerUriOpens(facts),
   noOtherJob(facts),
   ...snapshotsTravel(facts),
   cpuCompatible(facts),
@@ -134,11 +139,10 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
 ];
 
 /**
- * A start cannot be undone, and nothing else protects the disks, so a disk or folder that may be the wrong one blocks. A guest
- * that starts again gets the CPU of its definition, which may have fewer features than the current one. It also
+ * A guest that starts again gets the CPU of its definition, which may have fewer features than the current one. It also
  * gets new security labels.
  */
-function atStart({ vm, source, target, disks }: MoveFacts, check: CheckResult): CheckResult {
+function atStart({ vm, source, target }: MoveFacts, check: CheckResult): CheckResult {
   if (check.rule === "cpu-compatible" && openEndedCpuModes.includes(vm.cpuModel ?? ""))
     return { ...check, severity: "pass", message: `the guest gets the CPU of ${target} when it starts` };
   if (check.rule === "cpu-compatible" && check.severity === "block") return { ...check, severity: "unknown" };
@@ -153,7 +157,6 @@ function atStart({ vm, source, target, disks }: MoveFacts, check: CheckResult): 
       message: `the TPM of ${vm.name} belongs to ${source}, and its keys stay there`,
       fix: "remove the TPM if the guest can start without its keys",
     };
-  if (check.rule === "shared-folder" && check.severity === "unknown") return { ...check, severity: "block" };
   if (check.rule !== "disk-reachable") return check;
   const disk = vm.disks.find((one) => check.subject === `${vm.name}/${one.target}`);
   const policy = vm.needs?.optionalMedia?.find((medium) => medium.target === disk?.target)?.policy;
@@ -164,18 +167,12 @@ function atStart({ vm, source, target, disks }: MoveFacts, check: CheckResult): 
       message: `${target} does not have the medium in drive ${disk?.target ?? ""}, but libvirt requires it at each start (startupPolicy='requisite')`,
       fix: `put a copy of it on ${target} under the same name`,
     };
-  if (check.severity !== "unknown") return check;
-  // If only the access to the right network disk is untested, the start fails without harm.
-  const { layers = [], opens } = disks.find((proof) => proof.target === disk?.target) ?? {};
-  const isIdentified = layers.length > 0 && layers.every(({ found }) => found.kind !== "unknown");
-  if (disk?.backing.kind === "network" && isIdentified && opens?.known === false) return check;
-  const isWritten = (disk?.device === "disk" || disk?.device === "lun") && !disk.isReadOnly;
-  return isWritten ? { ...check, severity: "block" } : check;
+  return check;
 }
 
 function withOthers(facts: MoveFacts, results: CheckResult[], others: readonly CheckResult[]): readonly CheckResult[] {
   const compared = others.flatMap((one) => (one.rule === "vlan-path" ? comparedWithPackets(facts, one) : [one]));
-  return worstFirst([...results, ...compared.filter((finding) => !isReported(results, finding))]);
+  return worstFirst(blockUnproven([...results, ...compared.filter((finding) => !isReported(results, finding))]));
 }
 
 export const worstFirst = (results: readonly CheckResult[]): readonly CheckResult[] =>

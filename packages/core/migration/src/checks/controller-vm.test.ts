@@ -3,6 +3,6 @@ import { controllerVm } from "./controller-vm.ts";
 import { facts } from "./facts.fixture.ts";
 
 it("the fix for a target without peerUri names the VM to migrate", () => {
-  const [result] = controllerVm(facts({ controllerVm: { hasPeerUri: false } }));
+  const [result] = controllerVm(facts({ controllerVm: { hasPeerUri: false, isLocked: true } }));
   expect(result?.fix).toContain("or migrate web1 with Trunkline on another machine");
 });

@@ -7,21 +7,24 @@ import type { MoveFacts } from "./facts.ts";
 
 export function controllerVm({ vm, source, target, controllerVm: own }: MoveFacts): readonly CheckResult[] {
   if (own === undefined) return [];
-  const about = { rule: "controller-vm", subject: vm.name } as const;
-  if (own.hasPeerUri)
+  const subject = vm.name;
+  if (!own.hasPeerUri)
     return [
       {
-        ...about,
-        severity: "warn",
-        message: `Trunkline runs in ${vm.name}, so libvirt on ${source} migrates this VM without Trunkline (peer-to-peer)`,
+        rule: "controller-vm",
+        severity: "block",
+        subject,
+        message: `Trunkline runs in ${vm.name} and would be paused with it, so it could not resume the VM on ${target}`,
+        fix: `add peerUri to ${target} in the inventory or with --peer-uri of host set (the libvirt URI by which ${source} reaches it), or migrate ${vm.name} with Trunkline on another machine`,
       },
     ];
-  return [
-    {
-      ...about,
-      severity: "block",
-      message: `Trunkline runs in ${vm.name} and would be paused with it, so it could not resume the VM on ${target}`,
-      fix: `add peerUri to ${target} in the inventory or with --peer-uri of host set (the libvirt URI by which ${source} reaches it), or migrate ${vm.name} with Trunkline on another machine`,
-    },
-  ];
+  const message = `Trunkline runs in ${vm.name}, so libvirt on ${source} migrates this VM without Trunkline (peer-to-peer)`;
+  const unlocked: CheckResult = {
+    rule: "disk-lock",
+    severity: "warn",
+    subject,
+    message: `if libvirt on ${target} dies at the switch-over, ${vm.name} runs twice, because no lock is known to protect its disks`,
+    fix: `put its disks into files on storage whose locks work between hosts, or set lock_manager in qemu.conf on ${source} and ${target}`,
+  };
+  return [{ rule: "controller-vm", severity: "warn", subject, message }, ...(own.isLocked ? [] : [unlocked])];
 }

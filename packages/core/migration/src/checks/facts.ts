@@ -39,7 +39,9 @@ export interface MoveFacts {
   readonly inventory?: Inventory;
   readonly networkMatches?: readonly NetworkMatch[];
   /** Set if Trunkline itself runs in this VM. `hasPeerUri`: the source can reach the target's libvirt. */
-  readonly controllerVm?: { readonly hasPeerUri: boolean };
+  readonly controllerVm?: { readonly hasPeerUri: boolean; readonly isLocked: boolean };
+  /** Set if libvirt on the source will log in to the target. */
+  readonly peer?: { readonly uri: string; readonly login: Known<PeerLogin> };
   readonly manageVmsOf?: readonly string[];
   readonly sourceState: DomainState;
   readonly targetState: DomainState;
@@ -203,3 +205,7 @@ export interface MigrationNetworkFacts {
   /** How much one TCP connection may send without an acknowledgement, by the settings of both hosts. */
   readonly windowBytes?: number;
 }
+
+export type PeerLogin =
+  | { readonly kind: "opened"; readonly hostUuid: string }
+  | { readonly kind: "refused"; readonly why: string };

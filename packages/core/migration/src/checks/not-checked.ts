@@ -21,7 +21,7 @@ const coveredBy: Readonly<Record<VmReferenceKind, readonly CheckRule[]>> = {
   "vsock-cid": ["vsock-cid"],
   "shared-memory": ["shared-memory"],
   "shared-folder": ["shared-folder"],
-  disk: ["disk-reachable", "disk-copy", "disk-shared", "host-local-backing", "other-disk", "drbd"],
+  disk: ["disk-reachable", "disk-access", "disk-copy", "disk-shared", "host-local-backing", "other-disk", "drbd"],
   nic: ["bridge-present", "network-present", "nic-device"],
   "host-device": ["host-device"],
   "not-migratable": ["not-migratable"],

@@ -1,5 +1,5 @@
 /** A person may risk a crash of the VM. Trunkline does not choose such a target or transport by itself. */
-import { isRisk } from "@trunkline/model";
+import { isRisk, propertiesOf } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import { worstFirst } from "./checks.ts";
 import { cpuFix, openEndedCpuModes } from "./compute.ts";
@@ -24,6 +24,20 @@ export function withoutOptionalRisks(
       : check,
   );
 }
+
+/** No automatic migration unplugs a device of the guest, or changes what the guest can reach. */
+export const withoutChangesToGuest = (checks: readonly CheckResult[]): readonly CheckResult[] =>
+  checks.map((check) => {
+    const { needsPerson = [] } = propertiesOf(check.rule);
+    if (!needsPerson.some((severity) => severity === check.severity)) return check;
+    return {
+      ...check,
+      severity: "block",
+      isPrecaution: true,
+      message: `${check.message}. Trunkline does not do this by itself`,
+      fix: [...(check.fix === undefined ? [] : [check.fix]), "migrate the VM yourself"].join("; or "),
+    };
+  });
 
 export function withoutOwnRisks(
   facts: MoveFacts,

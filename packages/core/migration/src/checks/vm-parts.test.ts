@@ -80,7 +80,7 @@ it("a guest that gets the CPU of its host can start on any host", () => {
 it.each<[string, Partial<DiskMoveFacts>, RegExp]>([
   ["snapshots in the image", { image: known({ backingChain: [], snapshots: ["before"] }) }, /^block .*: before$/],
   ["a snapshot that names the old image", { revertingSnapshots: ["system"] }, /^block .*outdated.*: system$/],
-  ["an image that cannot be read", { image: unknown("permission denied") }, /^unknown disk-snapshots/],
+  ["an image that cannot be read", { image: unknown("permission denied") }, /^block disk-snapshots: it is unknown/],
 ])("a disk move reports %s", (_, change, expected) => {
   const image = (pool: string) => ({ kind: "file", path: `/${pool}/web.qcow2`, format: "qcow2", pool }) as const;
   const diskMove: DiskMoveFacts = {

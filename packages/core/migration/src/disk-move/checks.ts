@@ -8,6 +8,7 @@ import type {
   VmDisk,
 } from "@trunkline/model";
 import { worstFirst } from "../checks/checks.ts";
+import { blockUnproven } from "../checks/unproven.ts";
 import type { Known } from "../checks/known.ts";
 import type { DiskUsers } from "../checks/storage/storage-facts.ts";
 import { failoverEnds } from "../disk-plan/failover.ts";
@@ -69,7 +70,9 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     ...noSavedMemory(facts),
     ...oneDefinition(facts),
   ];
-  return worstFirst(found.map((verdict) => ({ subject: `${facts.vm.name}/${facts.disk.target}`, ...verdict })));
+  return worstFirst(
+    blockUnproven(found.map((verdict) => ({ subject: `${facts.vm.name}/${facts.disk.target}`, ...verdict }))),
+  );
 };
 
 type DiskMoveOutcome = Omit<CheckResult, "subject">;

@@ -105,6 +105,7 @@ function storageCheck({ vm, source, target }: ManagedDiskFacts, storage: string)
   const message = `Proxmox VE does not report the state of the storage ${storage}`;
   return {
     ...about,
+    rule: "disk-access",
     severity: "unknown",
     message,
     fix: before === undefined ? "give the login the role PVEAuditor on /storage" : fix,

@@ -33,7 +33,7 @@ test.each<[Partial<ManagedVm>, Partial<ManagedDisk>, readonly string[], number]>
   [{}, {}, [], 100],
   [{}, { bytes: 101 }, ["block disk-room"], 101],
   [{}, { bytes: undefined }, ["unknown disk-room"], 0],
-  [{}, { storage: "hidden" }, ["unknown disk-reachable"], 0],
+  [{}, { storage: "hidden" }, ["unknown disk-access"], 0],
   [{}, { isLinkedClone: true }, ["block manager-check"], 100],
   [{ hasSnapshots: true }, {}, ["block manager-check"], 100],
   [{ hasSnapshots: true, ...replicated(true) }, { bytes: 101 }, [], 0],

@@ -53,6 +53,19 @@ export const generalTables = {
       warn("Trunkline runs in this VM, so libvirt on the source drives the migration (`--p2p`)"),
       block("the same, and the target has no `peerUri` in the inventory", "add `peerUri`, or run Trunkline elsewhere"),
     ],
+    "disk-lock": [
+      warn(
+        "Trunkline runs in this VM, and no lock would stop [a second copy](../contributors/state-machine.md#two-drivers). Only a person can migrate it",
+        "image files on storage with working locks, or `lock_manager` in `qemu.conf`",
+      ),
+    ],
+    "peer-uri": [
+      block(
+        "with `--p2p`: root on the source cannot open the target's `peerUri`, or reaches another host there",
+        "as root on the source: `virsh -c URI hostname`",
+      ),
+      unknown("the test needs a `shell` with root, and `virsh` on the source"),
+    ],
     "job-in-progress": [
       block(
         "libvirt migrates, backs up or dumps the VM",
@@ -291,8 +304,8 @@ export const generalTables = {
       block(
         "a storage of the VM is not available on the target, or a local disk has neither `--copy-storage` nor a replication job to the target",
       ),
-      unknown("the state of a storage is not reported"),
     ],
+    "disk-access": [unknown("the state of a storage is not reported")],
     "disk-room": [
       block("the full size of the copied disks, with those of running migrations, exceeds the free space"),
       unknown("a size is not reported"),

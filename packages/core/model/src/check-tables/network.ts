@@ -49,6 +49,13 @@ export const networkTables = {
         "name the VLAN in the definition, or install the script on the target",
       ),
     ],
+    "isolated-ports": [
+      warn(
+        "the VM's port is isolated from other VMs on its bridge. On two hosts, they can reach each other. Evacuations keep such VMs together, and load balancing leaves them alone",
+        "migrate all of them to one host, or use a private VLAN on the switch",
+      ),
+      unknown("the same, and the source does not list its ports. Only a person can migrate the VM"),
+    ],
     "host-bound-network": [
       warn(
         "the network is local to each host (NAT, routed, isolated, or a bridge without an uplink): port forwards, DHCP leases, routes and neighbours of the source are lost",

@@ -15,6 +15,13 @@ export interface RuleProperties {
    */
   readonly block: "acceptable" | "binding" | "held";
   /**
+   * What an `unknown` result does. `blocks`: an error would destroy data, so the work needs a proof. `passes`: an error
+   * makes the work fail, or costs at most a connection or a restart.
+   */
+  readonly unknown: "blocks" | "passes";
+  /** The results that change the guest's devices or its protection. Only a person who names the VM may pass them. */
+  readonly needsPerson?: readonly ("unknown" | "warn")[];
+  /**
    * `live`: only to live migrations. `running`: to a VM that will run, so the move of a stopped VM only warns.
    * `planned`: not to restarts after a failure.
    */
@@ -28,15 +35,26 @@ export interface RuleProperties {
   readonly cause: "host" | "vm" | "room" | "neighbours" | "local-disk";
   /** A block means that the VM has no network at all. */
   readonly cutsOff?: true;
+  /** A block means that only large frames are lost. */
+  readonly limitsFrames?: true;
   /** The question of `networkFacts` that the check answers. `detour`: traffic arrives, but on a longer path. */
   readonly answers?: "vlan" | "uplink" | "gateway" | "detour";
   /** A block explains why QEMU itself refuses the migration. */
   readonly stopsQemu?: true;
 }
 
-const other: RuleProperties = { topics: [], block: "acceptable", applies: "always", risk: null, cause: "host" };
+const other: RuleProperties = {
+  topics: [],
+  block: "acceptable",
+  unknown: "passes",
+  applies: "always",
+  risk: null,
+  cause: "host",
+};
 const network: RuleProperties = { ...other, topics: ["network"] };
-const data: RuleProperties = { ...other, topics: ["data"], risk: "unknown" };
+const data: RuleProperties = { ...other, topics: ["data"], unknown: "blocks", risk: "unknown" };
+/** Checks that guard data, but do not say whether the target has it. */
+const guard: RuleProperties = { ...other, unknown: "blocks" };
 const paths: RuleProperties = { ...other, topics: ["paths"] };
 
 const rules = {
@@ -48,7 +66,7 @@ const rules = {
   "batch-order": { ...other, applies: "live" },
   "block-job": { ...other, applies: "live" },
   "bridge-firewall": { ...network, block: "held" },
-  "bridge-mtu": { ...network, block: "held" },
+  "bridge-mtu": { ...network, block: "held", limitsFrames: true },
   "bridge-present": { ...network, block: "held", risk: "warn", cutsOff: true },
   "cable-loop": other,
   "chatty-peers": { ...other, applies: "planned", answers: "detour" },
@@ -65,16 +83,20 @@ const rules = {
   "cpu-threads": other,
   "cpu-vmx": other,
   "device-name": other,
-  "disk-checkpoints": other,
+  // The identity of the disk is proven, or the guest cannot write to it. QEMU does not start without access.
+  "disk-access": { ...data, unknown: "passes" },
+  "disk-checkpoints": guard,
   "disk-copy": { ...data, block: "binding" },
-  "disk-encrypted": { ...other, block: "binding" },
+  "disk-encrypted": { ...guard, block: "binding" },
   "disk-failover": other,
+  "disk-lock": { ...other, applies: "live", cause: "vm", needsPerson: ["warn"] },
   "disk-place": { ...data, block: "binding" },
   "disk-properties": other,
   "disk-reachable": { ...data, cause: "local-disk" },
   "disk-room": other,
-  "disk-shared": { ...data, block: "binding" },
-  "disk-snapshots": other,
+  // The check itself blocks unless the image is local, and only other hosts are silent.
+  "disk-shared": { ...data, block: "binding", unknown: "passes" },
+  "disk-snapshots": guard,
   distance: other,
   drbd: data,
   duplicate: other,
@@ -88,7 +110,7 @@ const rules = {
   "fabric-document": other,
   "fhrp-election": other,
   "fhrp-half-filtered": { ...other, answers: "gateway" },
-  "frame-size": { ...network, block: "held" },
+  "frame-size": { ...network, block: "held", limitsFrames: true },
   "frames-handed-over": other,
   "gateway-at-target": { ...network, cutsOff: true, answers: "gateway" },
   "guest-addresses": other,
@@ -96,14 +118,18 @@ const rules = {
   "guest-vlan": { ...network, block: "held" },
   "host-bound-network": { ...network, risk: "warn" },
   "host-can-suspend": other,
-  "host-device": { ...other, applies: "running", cause: "vm", stopsQemu: true },
-  "host-file": data,
+  "host-device": { ...other, needsPerson: ["warn"], applies: "running", cause: "vm", stopsQemu: true },
+  // QEMU does not start without the file.
+  "host-file": { ...data, unknown: "passes", needsPerson: ["warn"] },
   "host-local-backing": other,
   "host-programs": other,
   "host-space": other,
   "huge-pages": { ...other, applies: "running" },
+  // Unknown only if `target-reachable` blocks.
   "identity-collision": { ...other, block: "binding" },
   "interconnect-loss": other,
+  // A rule keeps the VMs together if their host lists its ports.
+  "isolated-ports": { ...network, applies: "live", risk: "warn", needsPerson: ["unknown"] },
   "job-in-progress": { ...other, cause: "vm" },
   "lag-members": other,
   "libvirt-secret": other,
@@ -118,9 +144,9 @@ const rules = {
   "move-bandwidth": { ...other, applies: "live", answers: "uplink" },
   "move-limits": { ...other, applies: "live" },
   "move-network": { ...other, applies: "live" },
-  "mtu-path": network,
+  "mtu-path": { ...network, limitsFrames: true },
   "network-applied": other,
-  "network-filter": network,
+  "network-filter": { ...network, needsPerson: ["warn", "unknown"] },
   "network-mapping": network,
   "network-name": { ...network, block: "binding" },
   "network-present": network,
@@ -130,10 +156,11 @@ const rules = {
   "not-checked": other,
   "not-migratable": { ...other, applies: "live", stopsQemu: true },
   "numa-nodes": other,
-  "other-disk": { ...other, block: "binding", cause: "local-disk" },
+  "other-disk": { ...guard, block: "binding", cause: "local-disk" },
   "other-manager": other,
   "parallel-failure": { ...other, risk: "warn" },
   "peer-link": other,
+  "peer-uri": { ...other, applies: "live" },
   "placement-rules": { ...other, cause: "neighbours" },
   "port-delay": { ...network, applies: "live", risk: "warn" },
   "port-group": { ...network, cutsOff: true },
@@ -147,20 +174,22 @@ const rules = {
   restart: other,
   "runs-once": other,
   "same-network": { ...network, block: "held", cutsOff: true },
-  "saved-memory": { ...other, cause: "vm" },
+  "saved-memory": { ...guard, cause: "vm" },
   "security-driver": other,
   selinux: { ...other, block: "held" },
   "session-answered": other,
   "shared-folder": data,
-  "shared-memory": { ...other, applies: "live", stopsQemu: true },
+  "shared-memory": { ...other, needsPerson: ["warn"], applies: "live", stopsQemu: true },
   "single-point": paths,
-  "snapshot-only": { ...data, topics: ["network", "data"] },
+  // Only plans from files report it. Each migration is checked on the hosts.
+  "snapshot-only": { ...data, unknown: "passes", topics: ["network", "data"] },
   snapshots: data,
   "spanning-tree": { ...network, applies: "live" },
   "split-brain": other,
   "stateful-asymmetry": { ...other, risk: "warn", answers: "gateway" },
   "storage-traffic": other,
-  "storage-unrecognised": data,
+  // libvirt refuses such a migration itself.
+  "storage-unrecognised": { ...data, unknown: "passes" },
   "stored-definition": other,
   "stream-encrypted": other,
   "switch-health": other,
@@ -169,7 +198,7 @@ const rules = {
   "target-maintenance": { ...other, block: "binding" },
   "target-quarantine": { ...other, block: "binding" },
   "target-reachable": { ...other, block: "binding" },
-  "tcg-dirty-bitmap": other,
+  "tcg-dirty-bitmap": guard,
   "tcg-dirty-race": { ...other, risk: "warn" },
   teaming: other,
   "tls-disk-copy": other,
@@ -187,7 +216,8 @@ const rules = {
   "vlan-path": { ...network, cutsOff: true, answers: "vlan" },
   "vlan-sprawl": other,
   "vlan-trunked": { ...network, block: "held", cutsOff: true, answers: "vlan" },
-  "vm-files": other,
+  "vm-files": guard,
+  // libvirt refuses a VM that is active on the target.
   "vm-location": { ...other, block: "binding", cause: "vm" },
   "vsock-cid": { ...other, applies: "running" },
   "wake-on-lan-enabled": other,

@@ -20,9 +20,6 @@ export const storageTables = {
         "nothing proves that a writable volume of a pool, or a writable network disk without a server's address, is the same disk",
         "`virsh vol-path` on both hosts; `<host>` in the disk's `<source>`, or `ceph-common` on both hosts. A person can accept this for a migration; a failover never does",
       ),
-      unknown(
-        "a network disk has the same address, but the target's access cannot be tested, as with an iSCSI secret or a private Ceph secret. A failover tries the start",
-      ),
       block(
         "a shared image keeps its data in a file outside its folder",
         "the same file on the target; then accept the check",
@@ -35,13 +32,19 @@ export const storageTables = {
         "the VM is off, and the backing chain of a writable disk could not be read",
         "`qemu-img info --backing-chain`",
       ),
-      unknown(
-        "a file could not be compared: no `shell`, no permission. For a start or a VM that is off, this blocks if the disk is writable",
-        "on both hosts: `findmnt -T FOLDER`, `stat -Lc '%i %s' FILE`",
+      block(
+        "nothing [proves](#what-proves-that-a-disk-is-shared) that a file or its backing file is the same on both hosts",
+        "on both hosts: `findmnt -T FOLDER`, `stat -Lc '%i %s' FILE`; then accept the check",
       ),
       warn(
         "the medium of a CD or floppy drive with `startupPolicy='optional'` or `'requisite'` is missing: libvirt leaves the drive empty. For a start or a VM that is off, `'requisite'` blocks",
       ),
+    ],
+    "disk-access": [
+      unknown(
+        "a network disk has the same address, but the target's access cannot be tested, as with an iSCSI secret or a private Ceph secret. A failover tries the start",
+      ),
+      unknown("a medium that the guest only reads could not be compared: no `shell`, no permission"),
     ],
     "other-disk": [
       block(
@@ -140,11 +143,11 @@ export const storageTables = {
         "the same",
       ),
       block(
-        "the source's libvirt does not list its VMs, or the disk is on shared storage and another host does not answer",
+        "the source's libvirt does not list its VMs, or the disk may be on shared storage and another host does not answer",
         "try again when the host answers",
       ),
       unknown(
-        "another host does not answer, and nothing shows that it reaches the disk",
+        "another host does not answer, and the disk is on a local file system",
         "`virsh domblklist` on that host",
       ),
     ],

@@ -1,5 +1,6 @@
 /** A batch moves several VMs in one request. Batches are stored as JSON. */
 import { z } from "zod";
+import { acceptedField } from "./check.ts";
 import { planFields, plannedMoveSchema } from "./evacuation.ts";
 import { moveOptionsSchema, moveOriginSchema } from "./move.ts";
 import { batchIdText, hostNameText, moveIdText, parentField, record, timestamp } from "./record.ts";
@@ -20,6 +21,7 @@ const plannedStep = plannedMoveSchema.extend({
   after: steps.describe("Steps that must complete first."),
   roomAfter: steps.describe("Steps that must end first because they free capacity on the target."),
   startMs: z.number(),
+  accepted: acceptedField,
 });
 export interface PlannedStep extends RecordOf<typeof plannedStep> {}
 
@@ -34,7 +36,16 @@ export const batchPlanSchema = record("BatchPlan", {
 export interface BatchPlan extends RecordOf<typeof batchPlanSchema> {}
 
 const batchStep = plannedStep
-  .pick({ step: true, vm: true, name: true, source: true, after: true, roomAfter: true, copiedDiskBytes: true })
+  .pick({
+    step: true,
+    vm: true,
+    name: true,
+    source: true,
+    after: true,
+    roomAfter: true,
+    copiedDiskBytes: true,
+    accepted: true,
+  })
   .extend({
     target: hostNameText.nullable(),
     predictedMs: z.number(),

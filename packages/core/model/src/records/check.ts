@@ -19,8 +19,18 @@ export const checkSchema = record("Check", {
   restsOn: z.string().optional().describe("For a pass with limited evidence: what was read, and what is not known."),
   fix: z.string().optional(),
   isPrecaution: z.boolean().optional().describe("The block is only a risk that automation does not take."),
+  isLocalDisk: z.boolean().optional().describe("The block is about a file on a local file system of the source."),
+  isAccepted: z.boolean().optional().describe("The warning is a block that a person has accepted."),
 });
 export interface CheckResult extends RecordOf<typeof checkSchema> {}
+
+const finding = checkSchema.pick({ rule: true, subject: true });
+export interface Finding extends RecordOf<typeof finding> {}
+
+export const acceptedField = z
+  .array(finding)
+  .optional()
+  .describe("The findings that `accept` covered at the time of the request. Absent: those at the start.");
 
 const unknown = z.object({
   topic: z

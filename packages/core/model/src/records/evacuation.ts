@@ -98,6 +98,10 @@ export const evacuationSchema = record("Evacuation", {
     .array(vmIdText)
     .optional()
     .describe("VMs that are shut down and started on another host if they cannot move while they run."),
+  stopsLast: z
+    .array(vmIdText)
+    .optional()
+    .describe("VMs that do not migrate, because an update shuts them down when all others have left. Absent: none."),
   isOptional: z
     .literal(true)
     .optional()

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { acceptedField } from "./check.ts";
 import { diskPlaceSchema, newImageSchema, offlineCopySchema } from "./disk-place.ts";
 import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
 import { transportSchema } from "./prediction.ts";
@@ -219,6 +220,7 @@ export const moveRequestSchema = z.object({
     .literal(true)
     .optional()
     .describe("Nothing proves that the network reaches the target, so the VM may move back. Absent: no."),
+  accepted: acceptedField,
   sourceUri: z.string(),
   targetUri: z.string(),
   /** The priority is in `asked`, because operators can change it while the move waits. */

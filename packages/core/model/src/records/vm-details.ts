@@ -67,6 +67,7 @@ const nic = z.object({
     .describe(
       "A passed-through card that QEMU unplugs before a migration, while a second NIC takes over (`<teaming>`).",
     ),
+  isIsolated: z.boolean().optional().describe("The NIC reaches no other isolated port of its bridge."),
   isLinkDown: z.boolean().optional().describe("The link of the NIC is set to down, so the NIC carries no traffic."),
   vlans: z.array(z.number()).describe("VLANs of the NIC. Empty: untagged."),
   inheritsVlans: z

@@ -24,6 +24,8 @@ export interface HostLink {
   readonly isStandby?: true;
   /** A port of a bridge that spanning tree blocks. */
   readonly isBlocked?: true;
+  /** A port of a bridge that reaches no other isolated port. */
+  readonly isIsolated?: true;
   /** A new port of a bridge that spanning tree does not let forward yet. */
   readonly isOpening?: true;
   /** Of a bridge that runs the kernel's spanning tree: the time until a new port forwards. */

@@ -1,6 +1,6 @@
 /** Reads the state and the settings of one host's operating system. Changes nothing. */
 import { unknown } from "@trunkline/migration";
-import type { HostSettings, Known, MoveFacts, Virtiofsd } from "@trunkline/migration";
+import type { HostSettings, Known, PeerLogin, MoveFacts, Virtiofsd } from "@trunkline/migration";
 import type { HostProfile, Version, VmStarter } from "@trunkline/model";
 
 export interface ResourceFacts {
@@ -33,6 +33,8 @@ export interface HostResources extends Partial<ResourceFacts> {
 export interface QemuConfig {
   readonly sharedFolders: readonly string[];
   readonly runsAsRoot: boolean;
+  /** `lockd` or `sanlock`. Absent: none. */
+  readonly lockManager?: string | undefined;
   /** GnuTLS priority string for migrations. */
   readonly tlsPriority?: string | undefined;
 }
@@ -76,6 +78,8 @@ export interface OperatingSystem {
   gnuTls(pid: number | undefined, signal: AbortSignal): Promise<Known<Version>>;
   /** Returns a text that is equal for arm64 hosts with the same processor model, revision and features. */
   armProcessor(signal: AbortSignal): Promise<Known<string>>;
+  /** Opens the libvirt of another host as root, as this host's daemon would. Unknown without root or virsh. */
+  openLibvirt(uri: string, signal: AbortSignal): Promise<Known<PeerLogin>>;
   /** Tests whether the host can run an end of the transport `relay`. */
   canRelay(signal: AbortSignal): Promise<Known<true>>;
   /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */

@@ -22,6 +22,8 @@ export interface BulkInput {
   readonly mayVanish: boolean;
   /** True if a migration also moves VMs that are off. */
   readonly mayBeOff?: boolean;
+  /** The VM in which the controller runs. */
+  readonly ownVm?: VmId | undefined;
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly pace?: BulkPace;
@@ -72,7 +74,7 @@ function copiesOf({ vms, snapshot }: BulkInput): ReadonlyMap<VmId, VmObservation
 const rankOf = (vm: VmObservation): number => Number(vm.isLastSeen) * 2 + Number(!holdsMemory(vm));
 
 function whyNot(
-  { action, target, mayVanish, mayBeOff = false }: BulkInput,
+  { action, target, mayVanish, mayBeOff = false, ownVm }: BulkInput,
   vm: VmObservation,
   moving: ReadonlySet<VmId>,
 ): string | undefined {
@@ -83,10 +85,11 @@ function whyNot(
   if (action === "start") return isActive ? "Already running" : undefined;
   const movesOffline = action === "migrate" && mayBeOff && vm.power === "shutoff";
   if (!isActive && !movesOffline) return "Not running";
+  const stops = action === "shutdown" || action === "power-off";
+  if (vm.id === ownVm && (stops || action === "suspend")) return "Trunkline runs in this VM, and would stop with it";
   if (action === "suspend") return vm.power === "paused" ? "Already suspended" : undefined;
   if (action === "resume") return vm.power === "paused" ? undefined : "Not suspended";
   if (action === "migrate") return vm.host === target ? `Already on ${target}` : undefined;
-  const stops = action === "shutdown" || action === "power-off";
   return stops && !vm.persistent && !mayVanish ? "Transient: the VM would be deleted when it stops" : undefined;
 }
 

@@ -10,7 +10,7 @@
  * - The order in which VMs are listed has no effect.
  */
 import type { PathFinder } from "@trunkline/fabric";
-import { holdsMemory, isBlocked, networkOf, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
+import { acceptedIn, holdsMemory, isBlocked, networkOf, ordinaryMemoryMiB, propertiesOf } from "@trunkline/model";
 import type {
   BatchPlan,
   BlockedVm,
@@ -306,13 +306,27 @@ function stepsOf(order: readonly Leg[], going: readonly MovingVm[], { verdictOf 
     const before = leg.hop === 1 ? [firstOf.get(leg.vm)] : one.after.map((id) => lastOf.get(id));
     const after = before.flatMap((known) => known ?? []);
     // The VM has never run on the host of its detour. So the move from there uses the prediction for the direct move.
-    const { predicted } = (leg.isLast ? one.verdict : verdictOf(leg.vm, leg.target)) ?? one.verdict;
+    const { predicted, checks } = (leg.isLast ? one.verdict : verdictOf(leg.vm, leg.target)) ?? one.verdict;
     const { vm, name, source, target, memoryMiB, freesMiB, claims, releases } = leg;
     const use = { source, target, memoryMiB, freesMiB, claims, releases };
     const reason = leg.isLast && leg.hop === 0 ? one.reason : detourText(leg, one.target);
     const isOff = holdsMemory(one.vm) ? undefined : true;
     const { copiedDiskBytes } = one.verdict;
-    return [{ step, vm, name, ...use, predicted, reason, after, isOff, copiedDiskBytes }];
+    const accepted = acceptedIn(checks);
+    return [
+      {
+        step,
+        vm,
+        name,
+        ...use,
+        predicted,
+        reason,
+        after,
+        isOff,
+        copiedDiskBytes,
+        ...(accepted.length > 0 && { accepted }),
+      },
+    ];
   });
 }
 

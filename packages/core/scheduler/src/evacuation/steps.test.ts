@@ -4,7 +4,7 @@ import type { BlockedVm, Evacuation, HostName, Snapshot } from "@trunkline/model
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { at, host, snapshot, vm } from "./snapshot.fixture.ts";
 import { KnownVerdicts } from "./known-verdicts.ts";
-import { beginEvacuation, evacuationStepQuestions, nextEvacuationSteps } from "./steps.ts";
+import { beginEvacuation, evacuationStepQuestions, nextEvacuationSteps, resumedEvacuation } from "./steps.ts";
 import type { MoveEnd } from "./arrival.ts";
 import type { EvacuationDiskMove, EvacuationMove, EvacuationStep, OtherWork } from "./steps.ts";
 import { planEvacuation } from "./plan.ts";
@@ -403,6 +403,14 @@ describe("a running evacuation", () => {
       const late = nextEvacuationSteps(stopping.evacuation, { ...oneVm, takenAt: at(301) }, [], shutsDown);
       expect(late.request).toEqual([]);
       expect(stateText(late)).toEqual(["stuck", "vm1 stuck, 0: its guest did not shut down within 5 minutes"]);
+    });
+
+    it("moves a guest that shuts down after the time limit, so that it does not stay off", () => {
+      const late = nextEvacuationSteps(stopping.evacuation, { ...oneVm, takenAt: at(301) }, [], shutsDown);
+      const resumed = resumedEvacuation(late.evacuation, at(400)) ?? late.evacuation;
+      expect(nextEvacuationSteps(resumed, { ...oneVm, takenAt: at(400) }, [], shutsDown).request).toEqual([]);
+      const off = nextEvacuationSteps(resumed, { ...isOff, takenAt: at(400) }, []);
+      expect(off.request).toMatchObject([{ name: "vm1", target: "h2", shutsDown: undefined }]);
     });
   });
 });

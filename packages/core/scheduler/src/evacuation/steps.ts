@@ -87,7 +87,7 @@ export interface EvacuationStep {
 
 export type EvacuationOptions = Pick<
   Evacuation,
-  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "previewed" | "parent" | "isOptional"
+  "movesStopped" | "copiesDisks" | "shutDown" | "stopsLast" | "lastChoices" | "previewed" | "parent" | "isOptional"
 >;
 
 const noOtherWork: OtherWork = { diskMoves: [], failedStarts: new Map() };
@@ -135,7 +135,12 @@ export function nextEvacuationSteps(
   if (!isUp) return { evacuation: { ...evacuation, vms: known }, request: [], start, wake: [] };
 
   const listed = new Set(known.map((entry) => entry.vm));
-  const entries = [...known, ...observer.newEntries(listed)].map((entry) => exhausted(entry));
+  const isLeftToUpdate = ({ vm, state }: EvacuatedVm): boolean =>
+    state === "waiting" && evacuation.stopsLast?.includes(vm) === true;
+  const all = [...known, ...observer.newEntries(listed)].map((entry) =>
+    isLeftToUpdate(entry) ? { ...entry, why: "it is shut down when the other VMs have left" } : exhausted(entry),
+  );
+  const entries = all.filter((entry) => !isLeftToUpdate(entry));
   const { lastChoices = [], previewed = [], isOptional = false } = evacuation;
   const placed = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices, previewed, isOptional });
   const { obstacles } = placed;
@@ -145,7 +150,7 @@ export function nextEvacuationSteps(
   const mayChange = chosen.size > 0 || isAnyMoving || snapshot.hosts.some(isNotAskedYet);
   const isHeldBack = ({ diskMoves, shutsDown }: WantedMove): boolean =>
     snapshot.automation.paused && (diskMoves !== undefined || shutsDown === true);
-  const vms = entries.map((before): EvacuatedVm => {
+  const vms = all.map((before): EvacuatedVm => {
     const { blockedSince = snapshot.takenAt, ...entry } = before;
     const move = chosen.get(entry.vm);
     if (move !== undefined && isHeldBack(move)) return { ...entry, target: move.target, why: "automation is paused" };
@@ -176,13 +181,22 @@ export function nextEvacuationSteps(
     diskMoves,
     shutsDown,
   }));
+  const ofOthers = stateOf(
+    vms.filter((entry) => !isLeftToUpdate(entry)),
+    mayChange,
+  );
+  const state = ofOthers === "done" && vms.some(isLeftToUpdate) ? "running" : ofOthers;
   return {
-    evacuation: { ...evacuation, vms, state: isCalledOff && !mayChange ? "stuck" : stateOf(vms, mayChange) },
+    evacuation: { ...evacuation, vms, state: isCalledOff && !mayChange ? "stuck" : state },
     request: [...request, ...observer.shuttingDown(entries)].filter((move) => !isHeldBack(move)),
     start,
     wake: [...new Set([...obstacles.values()].flatMap(({ wakes }) => wakes ?? []))],
   };
 }
+
+/** Returns the VMs that have not left yet, or wait for their start on another host. */
+export const remainingVms = ({ vms }: Evacuation): readonly VmId[] =>
+  vms.flatMap((entry) => ((entry.state === "moved" && !isToStart(entry)) || entry.state === "stays" ? [] : entry.vm));
 
 /** Returns a stuck evacuation as a new attempt for the VMs that had no host. Undefined: there are none. */
 export function resumedEvacuation(evacuation: Evacuation, at: string): Evacuation | undefined {
@@ -328,8 +342,8 @@ class Observer {
     if (!this.#isShuttingDown(entry)) return entry;
     if (this.#timeline.msBetween(entry.shutDownAt ?? takenAt, takenAt) < limits.guestShutdownMs) return entry;
     const why = `its guest did not shut down within ${limits.guestShutdownMs / 60_000} minutes`;
-    const { shutDownAt: _, ...rest } = entry;
-    return { ...rest, state: "stuck", target: null, why };
+    // The request stays in the entry, so that a guest that obeys it later is still moved and started.
+    return { ...entry, state: "stuck", target: null, why, blockedSince: takenAt };
   }
 
   /** VMs of the host without an entry: all VMs at the beginning, and later newly started VMs. */

@@ -6,7 +6,7 @@
  * - Power management and failover hold the host exactly while their states require it.
  * - A host is evacuated only while a maintenance hold exists.
  */
-import type { ClusterEvent, EvacuatedVm, HostName, HostRecord, NetworkLoss } from "@trunkline/model";
+import type { ClusterEvent, EvacuatedVm, HostRecord, NetworkLoss } from "@trunkline/model";
 import { beginEvacuation } from "../evacuation/steps.ts";
 import type { EvacuationOptions } from "../evacuation/steps.ts";
 import {
@@ -101,17 +101,23 @@ export function withEvacuation(
 }
 
 /** Empties the host again if VMs were started there since its last evacuation. */
+export type UpdateEvacuation = Pick<EvacuationOptions, "lastChoices" | "parent" | "stopsLast">;
+
 export function withUpdateHold(
   record: HostRecord,
   actor: string,
   at: string,
-  lastChoices: readonly HostName[] = [],
-  parent?: string,
+  { lastChoices = [], parent, stopsLast }: UpdateEvacuation = {},
 ): HostRecord {
   const held = withHold(record, updateHold(actor, at));
-  return held.evacuation?.state === "running" && held.evacuation.isOptional !== true
-    ? held
-    : withNewEvacuation(held, actor, at, { copiesDisks: true, lastChoices, parent });
+  if (held.evacuation?.state !== "running" || held.evacuation.isOptional === true)
+    return withNewEvacuation(held, actor, at, {
+      copiesDisks: true,
+      lastChoices,
+      parent,
+      ...(stopsLast && { stopsLast }),
+    });
+  return stopsLast === undefined ? held : withPart(held, "evacuation", { ...held.evacuation, stopsLast });
 }
 
 export function withCutOff(record: HostRecord, loss: NetworkLoss, at: string): HostRecord {

@@ -1,4 +1,4 @@
-/** The rule for VMs that share a network which ends at their host. Nobody stores or lists it. Pure. */
+/** The rule for VMs that share a network which ends at their host, or whose ports are isolated from each other. Nobody stores or lists it. Pure. */
 import type { HostName, Rule, VmObservation } from "@trunkline/model";
 
 const creator = "a private network";
@@ -17,3 +17,11 @@ export const privateNetworkRule = (host: HostName, bridge: string, vms: readonly
 });
 
 export const isOfPrivateNetwork = ({ name, createdBy }: Rule): boolean => createdBy === creator && name.includes(" ");
+
+const isolated = "the isolated ports on ";
+
+/** Stands for the bridge in a rule that covers only its isolated ports. */
+export const isolatedPortsOf = (bridge: string): string => isolated + bridge;
+
+export const whyTogether = ({ name }: Rule): string =>
+  name.startsWith(isolated) ? `${name} are isolated only within that bridge` : `${name} has no uplink`;

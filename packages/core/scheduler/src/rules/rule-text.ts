@@ -1,6 +1,6 @@
 import { ruleMembers } from "@trunkline/model";
 import type { BalanceAutomation, HostName, Rule, RuleKind, RuleVm, VmId } from "@trunkline/model";
-import { isOfPrivateNetwork } from "./private-network.ts";
+import { isOfPrivateNetwork, whyTogether } from "./private-network.ts";
 import { limits } from "../limits.ts";
 import { placesOf } from "./domains.ts";
 import type { PlaceOf } from "./domains.ts";
@@ -81,7 +81,7 @@ export function breakingText(rule: Rule, vm: RuleVm, target: HostName, { hostOf,
     return `${prefix} not share a fault domain with ${listed(placed)}, which may fail with ${target}`;
   if (kind === "apart") return `${prefix} not share a host with ${listed(placed)} (on ${target})`;
   if (isOfPrivateNetwork(rule))
-    return `${vm.name} needs the same host as ${listed(placed)}, because ${name} has no uplink`;
+    return `${vm.name} needs the same host as ${listed(placed)}, because ${whyTogether(rule)}`;
   return `${prefix} share a host with ${listed(placed)}`;
 }
 

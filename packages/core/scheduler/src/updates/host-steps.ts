@@ -13,6 +13,7 @@
  * - A host with half installed packages is not rebooted.
  * - A host accepts VMs again only after it was as before for `settleMs`, and without half installed packages.
  * - The power of a host is cut only if it was empty when it was ordered to reboot, and has been silent for `bootMs`.
+ * - VMs are shut down only after all other VMs have left, so that none is off in vain.
  * - A failed host stays empty until an operator decides.
  */
 import { isRebootDue, isUpdateDue, unconfirmedRemovals, whyRefused } from "./need.ts";
@@ -44,6 +45,8 @@ export interface UpdateStatus extends Moment {
   readonly standby: StandbyPhase;
   /** VMs to shut down that still run on the host. null: unknown. */
   readonly toShutDown: readonly VmId[] | null;
+  /** VMs that the evacuation has not moved yet. Absent: there is no evacuation. */
+  readonly remaining?: readonly VmId[] | undefined;
   readonly isHeld: boolean;
   readonly evacuation: "none" | "running" | "stuck" | "done";
   readonly stuckWhy?: string;
@@ -265,14 +268,13 @@ function afterReading(host: UpdatedHost, preparation: Preparation, options: Opti
 }
 
 function whileEmptying(host: UpdatedHost, status: UpdateStatus, options: Options): HostUpdateStep {
-  const { isHeld, evacuation, stuckWhy, running, autostarts, toShutDown } = status;
+  const { isHeld, evacuation, stuckWhy, running, autostarts, toShutDown, remaining } = status;
   if (toShutDown === null) return rest(host);
-  if (toShutDown.length > 0) {
-    if (isLate(host, limits.guestShutdownMs, status))
-      return paused(host, "not all guests shut down that were asked to");
-    return { host: { ...host, shutDown: united(host.shutDown, toShutDown) }, action: "shut-down" };
-  }
   if (!isHeld || evacuation === "none") return { host, action: "empty" };
+  // A new evacuation starts with the entries of the last one, and lists the VMs of the host only after its first step.
+  const hasLooked = evacuation !== "running" || toShutDown.every((vm) => remaining?.includes(vm));
+  const areOthersGone = remaining?.every((vm) => options.shutDown?.includes(vm)) === true;
+  if (toShutDown.length > 0 && hasLooked && areOthersGone) return shutDownStep(host, toShutDown, status);
   if (evacuation === "stuck" && status.silentHost !== undefined)
     return rest({ ...host, emptiesAgain: true, why: `${status.silentHost} does not answer` });
   if (host.emptiesAgain === true) {
@@ -287,6 +289,15 @@ function whileEmptying(host: UpdatedHost, status: UpdateStatus, options: Options
   }
   const isInstalled = host.packages.length === 0 || isTouched(host);
   return rest(inUpdatePhase(host, isInstalled ? phaseAfterInstallation(host, status, options) : "installing", status));
+}
+
+function shutDownStep(host: UpdatedHost, vms: readonly VmId[], status: UpdateStatus): HostUpdateStep {
+  const shutDown = united(host.shutDown, vms);
+  // The time limit of the guests starts with their first request.
+  if (shutDown.length > (host.shutDown ?? []).length)
+    return { host: { ...inUpdatePhase(host, "emptying", status), shutDown }, action: "shut-down" };
+  if (isLate(host, limits.guestShutdownMs, status)) return paused(host, "not all guests shut down that were asked to");
+  return { host, action: "shut-down" };
 }
 
 /** The phase `rebooting` also waits for the reasons to reboot if they are unknown. */

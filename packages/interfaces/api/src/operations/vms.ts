@@ -128,6 +128,7 @@ export const vmOperations = operationsOf({
       "vm.in-doubt",
       "vm.busy",
       "vm.transient",
+      "vm.runs-trunkline",
       "vm.no-place",
       "host.waking",
       "host.unknown",

@@ -63,6 +63,7 @@ function nicOf(nic: DomainNic): VmNic {
     device: nic.device,
     ...(nic.virtualPort === "openvswitch" ? { isOpenVSwitch: true } : {}),
     ...(nic.teaming === "transient" ? { hasFailover: true } : {}),
+    ...(nic.isolated === "yes" ? { isIsolated: true } : {}),
     ...(nic.linkState === "down" ? { isLinkDown: true } : {}),
     mtu: nic.mtu,
   };

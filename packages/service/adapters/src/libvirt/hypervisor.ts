@@ -56,6 +56,7 @@ import type {
   ReadSnapshot,
   RegisteredVlans,
   StallTest,
+  PoolFolder,
   StoragePoolReading,
   StoragePools,
   StorageRoom,
@@ -114,6 +115,7 @@ import { libvirtOf } from "./open-libvirt.ts";
 import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
 import { activeImages, openDisks } from "./storage/active-images.ts";
 import { createVolume, describeVolume, diskSizes, removeVolume, roomFor } from "./storage/storage.ts";
+import { PoolFolders } from "./storage/pool-folders.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./storage/snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage/storage-pools.ts";
 import { catchUp, resumeVm } from "./resume-vm.ts";
@@ -133,6 +135,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   readonly host: HostName;
   readonly uri: string;
   readonly #relays = new Map<VmId, Relay>();
+  readonly #folders = new PoolFolders();
   readonly #control: ConnectionHolder;
   /** Separate connection, so that a survey blocked by a stuck VM cannot delay the abort of a migration. */
   readonly #observation: ConnectionHolder;
@@ -453,6 +456,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async roomFor(path: string, signal: AbortSignal): Promise<StorageRoom | undefined> {
     const doing = "read its free space for a disk";
     return await this.#on(doing, signal, async (connection) => await roomFor(connection, path, signal));
+  }
+
+  async inFolder<T>(folder: string, work: (folder: PoolFolder) => Promise<T>, signal: AbortSignal): Promise<T> {
+    return await this.#on(
+      `look into ${folder}`,
+      signal,
+      async (connection) => await this.#folders.use(connection, folder, work, signal),
+    );
   }
 
   async imagesInUse(signal: AbortSignal, fileName?: string): Promise<readonly VmImages[]> {

@@ -32,6 +32,7 @@ function virtualNetworkOf(network: NetworkDescription, isActive: boolean): Virtu
     devices,
     bridge,
     mtu,
+    ...(network.isolated === "yes" ? { isolatesPorts: true } : {}),
     ...(network.virtualPort === "openvswitch" ? { isOpenVSwitch: true } : {}),
   };
 }

@@ -100,7 +100,9 @@ async function checksOf(document: XmlElement): Promise<readonly CheckResult[]> {
     cpu: unreachable,
     targetMemoryMiB: unreachable,
     inFlight: [],
-    disks: await Promise.all(vm.disks.map(async (disk) => await tryDisk(undefined, undefined, disk, signal))),
+    disks: await Promise.all(
+      vm.disks.map(async (disk) => await tryDisk({ source: undefined, target: undefined }, disk, signal)),
+    ),
     equipment: known({ tpmBackends: ["emulator", "passthrough"], secrets: [], networkFilters: [] }),
     ...(await hostNeedsFound(
       shellPorts(() => undefined),

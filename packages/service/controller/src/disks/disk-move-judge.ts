@@ -72,7 +72,7 @@ export async function judgeDiskMove(
   const predicted = predictDiskMove({ plan, maxRateBps, qemu, history });
   return {
     plan,
-    checks: acceptBlocks(checkDiskMove(facts), accept, by),
+    checks: acceptBlocks(checkDiskMove(facts), { accept }, by),
     predicted,
     room: facts.room.known ? facts.room.value : null,
     links: storageLinks({ ...route, bps: Math.round((8_000 * predicted.bytes) / Math.max(1, predicted.totalMs)) }),

@@ -35,6 +35,14 @@ it("a block on the only target fails that host", () => {
   expect(withVms(row(), moves, tiesOf(moves)).findings).toHaveLength(1);
 });
 
+it.each([{ ...found("disk-reachable"), isLocalDisk: true }, found("host-device")])(
+  "the block $rule of the VM itself does not fail its only target",
+  (block) => {
+    const moves = [{ vm: "web", target: b, checks: [block] }];
+    expect(withVms(row(), moves, tiesOf(moves))).toEqual(row());
+  },
+);
+
 it("networks that were not read prove nothing", () => {
   expect(withMatrix(row(), undefined).proven).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Turns the results of the harmless tests into the rows of a drill. Pure. */
 import { missingNetworks, missingText } from "@trunkline/fabric";
-import { countText } from "@trunkline/model";
+import { countText, propertiesOf } from "@trunkline/model";
 import type { CheckResult, Drill, DrillHost, DrillProof, HostName, NetworkMatrix } from "@trunkline/model";
 
 export interface CheckedMove {
@@ -53,14 +53,17 @@ export function withMatrix(row: DrillHost, matrix: NetworkMatrix | undefined): D
   return withResult(withNetworks, settings && "settings", open);
 }
 
-/** Returns the blocks that a VM meets on each of at least two targets. They lie with the VM, like a local disk. */
+/**
+ * Returns the blocks that lie with the VM, like a local disk: those that it meets on each of its targets. With a single
+ * target, only the kind of the block can show this.
+ */
 export function tiesOf(moves: readonly CheckedMove[]): readonly CheckResult[] {
+  const isOfVm = ({ rule, isLocalDisk }: CheckResult): boolean =>
+    isLocalDisk === true || propertiesOf(rule).cause === "vm";
   return [...Map.groupBy(moves, ({ vm }) => vm)].flatMap(([vm, [first, ...others]]) =>
-    (others.length === 0 ? [] : (first?.checks ?? []))
-      .filter(
-        (block) =>
-          isBlock(block) && others.every(({ checks }) => checks.some((one) => isBlock(one) && one.rule === block.rule)),
-      )
+    (first?.checks ?? [])
+      .filter((block) => isBlock(block) && (others.length > 0 || isOfVm(block)))
+      .filter((block) => others.every(({ checks }) => checks.some((one) => isBlock(one) && one.rule === block.rule)))
       .map((block) => ({ ...block, subject: vm })),
   );
 }

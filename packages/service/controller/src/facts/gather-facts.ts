@@ -25,6 +25,7 @@ import type { Hypervisor, World } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { compareCpu } from "./host/compare-cpu.ts";
 import { tryDisk } from "./disks/disk-proofs.ts";
+import { PoolProofs } from "./disks/pool-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host/host-needs.ts";
@@ -67,6 +68,8 @@ export interface MoveQuestion {
   /** The evacuation or batch of the migration. */
   readonly task?: string | undefined;
   readonly mayListenLate?: boolean;
+  /** The facts predict a restart after a failure of the VM's host. */
+  readonly isForRestart?: boolean;
   readonly memoryOvercommit?: number | undefined;
   /** Stored data of the VM, set if its host does not answer. */
   readonly kept?: {
@@ -125,7 +128,8 @@ export async function gatherFacts(
   const frozen =
     vm.hasAgent === true && spec.vm.power === "running" ? source?.isGuestFrozen?.(vm.id, signal) : undefined;
   const isGuestFrozen = frozen && tryRead(frozen);
-  const targetFiles = once.files(spec.target);
+  const pools = source === undefined || spec.isForRestart === true ? undefined : new PoolProofs(source, target);
+  const access = { source: sourceFiles, target: once.files(spec.target), pools };
   const [
     sourceState,
     targetState,
@@ -154,16 +158,13 @@ export async function gatherFacts(
     compareCpu(world, [source, target], vm, signal, spec.planView),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
-    kept?.disks ??
-      Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal, renames))),
+    kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(access, disk, signal, renames))),
     hostNeedsFound(world, answering, vm, signal),
     kept === undefined ? pathOf(once, spec, signal) : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
     hostSettings(once, answering, vm, spec.stream, signal, renames),
-    parts === undefined || vm.snapshotCount === 0
-      ? undefined
-      : inspectSnapshots(parts, [sourceFiles, targetFiles], signal, renames),
+    parts === undefined || vm.snapshotCount === 0 ? undefined : inspectSnapshots(parts, access, signal, renames),
     parts && inspectNextStart(world, parts, [sourceName, spec.target], signal, renames),
     variablesUsersOf(world, spec, vm, signal),
     spec.vm.power === "shutoff" ? undefined : emulatorOf(source, vm, signal),

@@ -21,7 +21,10 @@ export async function inspectNextStart(
   if (vm === undefined) return undefined;
   const [disks, needs, equipment] = await Promise.all([
     Promise.all(
-      vm.disks.map(async (disk) => await tryDisk(world.files(source), world.files(target), disk, signal, renames)),
+      vm.disks.map(
+        async (disk) =>
+          await tryDisk({ source: world.files(source), target: world.files(target) }, disk, signal, renames),
+      ),
     ),
     hostNeedsFound(world, [source, target], vm, signal),
     tryRead(world.hypervisor(target).equipment(vm, signal)),

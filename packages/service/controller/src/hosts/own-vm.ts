@@ -1,3 +1,4 @@
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
@@ -6,3 +7,16 @@ export const isOwnVm = (
   { ownMachine }: Pick<World, "ownMachine">,
   { id, macs }: Pick<VmSummary, "id" | "macs">,
 ): boolean => ownMachine?.productUuid === id || macs.some((mac) => ownMachine?.macs?.includes(mac) === true);
+
+/** @throws vm.runs-trunkline, because nothing would finish the work or start the VM again. */
+export function refuseToStopOwnVm(
+  world: Pick<World, "ownMachine">,
+  vm: Pick<VmSummary, "id" | "macs" | "name" | "host">,
+): void {
+  if (!isOwnVm(world, vm)) return;
+  throw new TrunklineError(
+    "vm.runs-trunkline",
+    `Trunkline runs in ${vm.name} and would stop with it: its work and all failover would end, and it could not start the VM again`,
+    { hint: `If you want this, run on ${vm.host}: ${commandLine`virsh shutdown ${vm.name}`}` },
+  );
+}

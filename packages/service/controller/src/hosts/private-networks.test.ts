@@ -61,3 +61,21 @@ test("a controller that starts during an evacuation finds the members that have 
   };
   expect([groupsWith(vms.slice(1)), groupsWith([])]).toEqual([["vm1,vm2"], []]);
 });
+
+test("the VMs with isolated ports stay together, without the other VMs of their bridge", () => {
+  const world = withKnowledge({ clock: new VirtualClock() } as unknown as World);
+  const taps = [1, 2, 3].map((vm) =>
+    link(`vnet${vm}`, { kind: "tun", master: "br0", mac: `fe${macOf(vm)}`, ...(vm < 3 && { isIsolated: true }) }),
+  );
+  world.knowledge.recordLinks(host, known([link("br0", { kind: "bridge" }), link("eth0", { master: "br0" }), ...taps]));
+  const vms = [1, 2, 3].map((vm) => ({
+    id: `${vm}`,
+    name: `vm${vm}`,
+    host,
+    power: "running",
+    macs: [`52${macOf(vm)}`],
+  }));
+  const networks = new PrivateNetworks(world, () => []);
+  networks.update({ hosts: [{ name: host, maintenance: "no" }], vms } as unknown as Snapshot);
+  expect(networks.rules.map((rule) => rule.vms.map(({ name }) => name).join())).toEqual(["vm1,vm2"]);
+});

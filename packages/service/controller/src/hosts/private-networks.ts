@@ -1,10 +1,10 @@
-/** Finds the running VMs that share a network which ends at their host. A rule keeps each such group together. */
+/** Finds the running VMs that share a network which ends at their host, or isolated ports. A rule keeps each such group together. */
 import { lacksUplink, unknown, known } from "@trunkline/migration";
 import { holdsMemory } from "@trunkline/model";
 import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { msSince } from "@trunkline/ports";
 import type { HostLink } from "@trunkline/ports";
-import { privateNetworkRule } from "@trunkline/scheduler";
+import { isolatedPortsOf, privateNetworkRule } from "@trunkline/scheduler";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { bridgesOf } from "../network/host-bridges.ts";
@@ -116,8 +116,12 @@ function membersOn(
     ({ master }) => master,
   );
   const { bridges } = bridgesOf(host, unknown("only Linux bridges are read"), known(links), []);
-  return bridges.filter(lacksUplink).flatMap(({ name: bridge }) => {
-    const addresses = new Set(taps.get(bridge)?.map(({ mac }) => mac?.slice(2)));
+  return bridges.flatMap((one) => {
+    const isPrivate = lacksUplink(one);
+    const ports = (taps.get(one.name) ?? []).filter(({ isIsolated }) => isPrivate || isIsolated === true);
+    if (ports.length === 0) return [];
+    const bridge = isPrivate ? one.name : isolatedPortsOf(one.name);
+    const addresses = new Set(ports.map(({ mac }) => mac?.slice(2)));
     return vms.filter(({ macs }) => macs.some((mac) => addresses.has(mac.slice(2)))).map((vm) => ({ bridge, vm }));
   });
 }

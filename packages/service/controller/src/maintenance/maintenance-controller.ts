@@ -26,6 +26,7 @@ import type {
   EvacuationInput,
   EvacuationMove,
   EvacuationOptions,
+  UpdateEvacuation,
   OtherWork,
   PlacementQuestion,
   VerdictOf,
@@ -50,6 +51,7 @@ import type { MaintenanceOptions } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
 import { endOf } from "../moves/move-end.ts";
+import { refuseToStopOwnVm } from "../hosts/own-vm.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import { moveRequest } from "../moves/move-request.ts";
 import { planMoves } from "../moves/plan-moves.ts";
@@ -192,16 +194,17 @@ export class MaintenanceController {
 
   #named({ shutDown = [] }: MaintenanceOptions): readonly VmId[] {
     const snapshot = this.#options.snapshot();
-    return shutDown.map((vm) => chooseVm(snapshot, vm, undefined).id);
+    const vms = shutDown.map((vm) => chooseVm(snapshot, vm, undefined));
+    for (const vm of vms) refuseToStopOwnVm(this.#options.world, vm);
+    return vms.map(({ id }) => id);
   }
 
   async emptyForStandby(host: HostName, actor: string, parent: string | undefined): Promise<void> {
     await this.#begin(host, (record, at) => withEvacuation(record, actor, at, { parent, isOptional: true }));
   }
 
-  /** @param lastChoices hosts that a VM gets only if no other can take it. */
-  async emptyForUpdate(host: HostName, actor: string, lastChoices: readonly HostName[], parent: string): Promise<void> {
-    await this.#begin(host, (record, at) => withUpdateHold(record, actor, at, lastChoices, parent));
+  async emptyForUpdate(host: HostName, actor: string, options: UpdateEvacuation): Promise<void> {
+    await this.#begin(host, (record, at) => withUpdateHold(record, actor, at, options));
   }
 
   /** @param by user who ends the update of the host early. */

@@ -179,7 +179,7 @@ export class BatchController implements BatchPlane {
     try {
       const copyStorage = step.copiedDiskBytes === undefined ? options.copyStorage : "full";
       const request = moveRequest(world, snapshot(), { ...options, copyStorage, vm: step.vm, target }, asked);
-      await moves.request({ ...request, id: move });
+      await moves.request({ ...request, id: move, accepted: options.accept && (step.accepted ?? []) });
     } catch (error) {
       if (!(error instanceof TrunklineError) || error.code === "store.failed") throw error;
       this.#refused.set(move, error.message);

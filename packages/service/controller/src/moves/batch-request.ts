@@ -98,9 +98,21 @@ export function batchOf(
     return { ...base, step: steps.length + at, vm, name, source: observed.host, target, state, why };
   });
   const planned = steps.map((one): BatchStep => {
-    const { step, vm, name, source, target, after, roomAfter, predicted, copiedDiskBytes } = one;
+    const { step, vm, name, source, target, after, roomAfter, predicted, copiedDiskBytes, accepted } = one;
     const expected = { predictedMs: predicted.totalMs, state: "waiting", move: null, why: null } as const;
-    return { step, vm, name, source, target, after, roomAfter, copiedDiskBytes, ...expected, reason: specOf(vm).why };
+    return {
+      step,
+      vm,
+      name,
+      source,
+      target,
+      after,
+      roomAfter,
+      copiedDiskBytes,
+      accepted,
+      ...expected,
+      reason: specOf(vm).why,
+    };
   });
   const all = [...planned, ...others];
   const isOver = planned.length === 0;

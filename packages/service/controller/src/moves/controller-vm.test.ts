@@ -15,7 +15,8 @@ const hosts = ["h1", "h2"];
 /** @param hasPeerUri whether the hosts can reach each other's libvirt. */
 async function withController(
   hasPeerUri: boolean,
-  work: (service: Service, clock: VirtualClock) => Promise<void>,
+  work: (service: Service, clock: VirtualClock, cluster: SimulatedCluster) => Promise<void>,
+  change: Partial<World> = {},
 ): Promise<SimulatedCluster> {
   const clock = new VirtualClock();
   const cluster = new SimulatedCluster({
@@ -28,6 +29,7 @@ async function withController(
       dirtyRateBps: 1e6,
       workingSetMiB: 1,
       persistent: true,
+      pool: "san",
     })),
     seed: 1,
     clock,
@@ -36,6 +38,7 @@ async function withController(
   const process = cluster.connect("controller");
   const own = cluster.vm("control");
   const world: World = Object.create(process.world, {
+    ...Object.getOwnPropertyDescriptors(change),
     ownMachine: { value: { bootId: "", namespace: "", productUuid: own.id } },
     inventory: {
       get: () => {
@@ -50,7 +53,7 @@ async function withController(
   const play = async (): Promise<void> => {
     const service = new Service({ world, store, as: "service", observeIntervalMs: 2_000, maxMoves: 2, log: silentLog });
     await service.start();
-    await work(service, clock);
+    await work(service, clock, cluster);
     await service.stop(AbortSignal.abort());
   };
   await clock.run(play());
@@ -99,4 +102,49 @@ it("the migration of the controller's VM is cancelled at its deadline, even if p
     expect((await service.moves.find(request.id)).state.phase).toBe("cancelled");
   });
   expect(cluster.runningOn("control")).toEqual(["h1"]);
+});
+
+const h1 = hostName("h1");
+const move = {
+  driver: "client",
+  mode: "auto",
+  handover: false,
+  priority: 0,
+  vm: "control",
+  target: hostName("h2"),
+} as const;
+
+it("only a person migrates the controller's VM if no lock is known to protect its disk", async () => {
+  await withController(
+    true,
+    async (service) => {
+      const { blocked } = await service.hosts.previewEvacuation(h1, never);
+      expect(blocked).toMatchObject([{ name: "control", candidates: [{ checks: [{ rule: "disk-lock" }] }] }]);
+      expect(await service.moves.preview(move, never)).toMatchObject({ outcome: "ready" });
+    },
+    { files: () => undefined },
+  );
+});
+
+it("a dry run tests the peer URI that the migration will use", async () => {
+  const peerCheck = async (service: Service) =>
+    (await service.moves.preview(move, never)).checks.find(({ rule }) => rule === "peer-uri")?.severity;
+  await withController(true, async (service, _clock, cluster) => {
+    expect(await peerCheck(service)).toBe("pass");
+    Object.assign(cluster.host("h2"), { uri: "qemu+ssh://other/system" });
+    expect(await peerCheck(service)).toBe("block");
+  });
+});
+
+it("the controller's VM is neither offered for a shutdown nor shut down, unlike another VM", async () => {
+  await withController(false, async (service, _clock, cluster) => {
+    const refusal = { code: "vm.runs-trunkline" };
+    const { blocked } = await service.hosts.previewEvacuation(h1, never);
+    expect(blocked[0]?.options?.map(({ kind }) => kind)).toEqual(["fix", "leave"]);
+    await expect(service.hosts.enterMaintenance(h1, "ann", { shutDown: ["control"] })).rejects.toMatchObject(refusal);
+    const shutDown = async (name: string) =>
+      await service.vms.power(cluster.vm(name).id, { action: "shutdown" }, "ann", never);
+    await expect(shutDown("control")).rejects.toMatchObject(refusal);
+    await expect(shutDown("web")).resolves.toMatchObject({ name: "web" });
+  });
 });

@@ -10,6 +10,7 @@ import {
   lossesOfVm,
   networkImpact,
   olderQemu,
+  withoutChangesToGuest,
   withoutOptionalRisks,
   withoutOwnRisks,
 } from "@trunkline/migration";
@@ -30,6 +31,7 @@ import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { withoutSourceTraffic } from "../facts/network/inspect-nics.ts";
 import type { LateFacts } from "../facts/network/inspect-nics.ts";
+import { withPeerFacts } from "../facts/peer-facts.ts";
 import { isOwnVm } from "../hosts/own-vm.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { controllerLimits } from "../limits.ts";
@@ -134,11 +136,9 @@ async function checkFacts(
   ];
   const decided = (found: readonly CheckResult[]): readonly CheckResult[] => {
     if (request === undefined) return found;
-    return acceptBlocks(
-      avoidsRisks ? withoutOptionalRisks(facts, found, question.allowsParallel) : found,
-      request.accept,
-      request.asked.by,
-    );
+    const allowed = purpose === "migration" && isAutomatic(question) ? withoutChangesToGuest(found) : found;
+    const safe = avoidsRisks ? withoutOptionalRisks(facts, allowed, question.allowsParallel) : allowed;
+    return acceptBlocks(safe, request, request.asked.by);
   };
   const withCopy = ({ predicted, checks, stream }: PlannedCopy): Expectation => {
     const impact = networkImpact(facts, predicted, purpose === "restart");
@@ -173,6 +173,7 @@ async function factsFor(
     target,
     stream,
     mayListenLate,
+    isForRestart: purpose === "restart",
     task: request?.asked.parent,
     alongside,
     vlanProofs,
@@ -190,7 +191,9 @@ async function factsFor(
   };
   if (purpose === "restart") return await restartFacts(context, question, isObserved(snapshot, vm), signal);
   const facts = await gatherAndRecord(world, question, request, signal);
-  return purpose === "migration" ? withControllerVm(world, facts) : facts;
+  if (purpose !== "migration") return facts;
+  const isOwn = isOwnVm(world, { id: vm.id, macs: facts.vm.nics.map(({ mac }) => mac) });
+  return await withPeerFacts(world, facts, isOwn, signal);
 }
 
 /** Adds the lost packets of the VM to the record as soon as the facts are complete. */
@@ -253,11 +256,3 @@ const usesCopy = ({ disks }: MoveFacts): boolean =>
 
 const isObserved = ({ hosts }: Snapshot, { isLastSeen, host }: VmObservation): boolean =>
   !isLastSeen && hosts.some(({ name, reach }) => name === host && reach.kind === "up");
-
-/** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
-function withControllerVm({ ownMachine, inventory }: InformedWorld, facts: MoveFacts): MoveFacts {
-  const { vm, target } = facts;
-  if (!isOwnVm({ ownMachine }, { id: vm.id, macs: vm.nics.map(({ mac }) => mac) })) return facts;
-  const hasPeerUri = inventory.hosts.some(({ name, peerUri }) => name === target && peerUri !== undefined);
-  return { ...facts, driver: "peer-to-peer", controllerVm: { hasPeerUri } };
-}

@@ -1,6 +1,6 @@
 import { accuracyOf, isCancellable, networkChoicesOf } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
-import { TrunklineError, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
+import { TrunklineError, acceptedIn, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
 import type {
   Accuracy,
   ErrorCode,
@@ -9,6 +9,7 @@ import type {
   MoveReport,
   MoveRequest,
   VmId,
+  VmObservation,
   VmTargets,
 } from "@trunkline/model";
 import { refuseManaged, sharedLimits, unlessAborted } from "@trunkline/ports";
@@ -65,7 +66,7 @@ export class MoveRequests implements MovePlane {
     const request = this.#comparedWithPreview(await this.#requestOf(spec, actor, signal, this.#options.wakeFor));
     intents.refuseArrival(request.target);
     this.#refuseUnsettled(request.vm);
-    await moves.request(request, spec.queue === true);
+    await moves.request(await this.#withAccepted(request, signal), spec.queue === true);
     return await this.find(request.id);
   }
 
@@ -73,14 +74,10 @@ export class MoveRequests implements MovePlane {
     await this.#options.cluster.observe(signal);
     const asked = await this.#requestOf(spec, "preview", signal);
     if (asked.choice !== undefined) this.#previews.add(asked.vm, [asked]);
-    if (asked.manager !== undefined)
-      await clusterOfMove(this.#options.context().world, asked).refresh(asked.manager.vm);
-    const { world, store, ...context } = this.#options.context();
-    const vm = chooseVm(context.snapshot, asked.vm, asked.target);
+    const { world, store, snapshot } = await this.#contextOf(asked);
+    const vm = chooseVm(snapshot, asked.vm, asked.target);
     if (isThere(vm, asked)) return alreadyOnTarget(asked, vm);
-    const judged = await (asked.manager === undefined
-      ? judgeMove({ ...context, world, store }, asked, vm, signal)
-      : judgeManagedMove(world, store.journal, asked, context, signal));
+    const judged = await this.#judge(asked, vm, signal);
     const lacks =
       "facts" in judged && !isBlocked(judged.checks)
         ? await checkSwitchOver(world, judged.request, judged.facts.vm, signal)
@@ -177,6 +174,27 @@ export class MoveRequests implements MovePlane {
     if (spec.target === undefined) await cluster.preparePlacement();
     const asked = { by, origin: "operator", outlivesProcess } as const;
     return await requestWithTarget({ ...context(), arrivals: this.unfinished.all(), wakeFor }, spec, asked, signal);
+  }
+
+  async #contextOf(asked: MoveRequest): Promise<VerdictOptions> {
+    if (asked.manager !== undefined)
+      await clusterOfMove(this.#options.context().world, asked).refresh(asked.manager.vm);
+    return this.#options.context();
+  }
+
+  async #judge(asked: MoveRequest, vm: VmObservation, signal: AbortSignal) {
+    const { world, store, ...context } = this.#options.context();
+    return await (asked.manager === undefined
+      ? judgeMove({ ...context, world, store }, asked, vm, signal)
+      : judgeManagedMove(world, store.journal, asked, context, signal));
+  }
+
+  /** A migration that may have to wait notes the findings of now, because the person has not seen later ones. */
+  async #withAccepted(request: MoveRequest, signal: AbortSignal): Promise<MoveRequest> {
+    if ((request.accept ?? []).length === 0 || this.unfinished.all().length === 0) return request;
+    const vm = chooseVm((await this.#contextOf(request)).snapshot, request.vm, request.target);
+    const checks = isThere(vm, request) ? [] : (await this.#judge(request, vm, signal)).checks;
+    return { ...request, accepted: acceptedIn(checks) };
   }
 
   /** The targets that dry runs have chosen, by VM. */

@@ -3,6 +3,7 @@ import type { FabricIndex, Port } from "@trunkline/fabric";
 import { TrunklineError, assert, holdsMemory, isBlocked, propertiesOf, remembered } from "@trunkline/model";
 import { unlessAborted } from "@trunkline/ports";
 import { KnownVerdicts } from "@trunkline/scheduler";
+import { isOwnVm } from "../hosts/own-vm.ts";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import type { HostName, MoveOptions, MoveOrigin, VmId, VmObservation, CheckResult } from "@trunkline/model";
 import { copiedBytes, copyNeedsOf } from "@trunkline/migration";
@@ -159,8 +160,8 @@ export function moveVerdicts(
     if (origin === "operator") return verdict;
     const checks = withoutPlanned(verdict.checks);
     const { evacuation } = context;
-    if (evacuation === undefined || !isBlocked(checks) || !holdsMemory(vm) || !vm.persistent || vm.allows !== undefined)
-      return { ...verdict, checks };
+    const mayBeRestarted = holdsMemory(vm) && vm.persistent && vm.allows === undefined && !isOwnVm(context.world, vm);
+    if (evacuation === undefined || !isBlocked(checks) || !mayBeRestarted) return { ...verdict, checks };
     const start = await judgeVm({ ...context, planView }, { purpose: "start", vm, target }, noCopy, signal);
     const afterShutDown = withoutPlanned(start.checks);
     return evacuation.shutDown.has(vm.id) && !isBlocked(afterShutDown)

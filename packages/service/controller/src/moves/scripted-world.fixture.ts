@@ -159,6 +159,7 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
     undefine: async () => undefined,
     diskSizes: async () => undefined,
     roomFor: async () => undefined,
+    inFolder: failUnused,
     imagesInUse: async () => [],
     activeImages: async () => new Map(),
     openDisks: async () => new Map(),

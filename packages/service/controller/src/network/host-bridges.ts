@@ -95,12 +95,14 @@ function linuxBridge({ name, mtu, defaultVlan }: HostLink, links: readonly HostL
     cables: cablesOf(port, links),
     subinterfaces: subinterfacesOf(port, links),
   }));
-  if (defaultVlan === undefined) return { name, make: "linux", mtu, uplinks };
+  const isolatedPorts = ports.flatMap((port) => (port.kind === "tun" && port.isIsolated === true ? port.name : []));
+  const bridge = { name, make: "linux", mtu, uplinks, ...(isolatedPorts.length > 0 && { isolatedPorts }) } as const;
+  if (defaultVlan === undefined) return bridge;
   const pvids = ports.flatMap(({ name: port, kind, portVlans }) => {
     const pvid = kind === "tun" && portVlans !== undefined ? pvidOf(portVlans) : undefined;
     return pvid === undefined ? [] : [[port, pvid] as const];
   });
-  return { name, make: "linux", mtu, uplinks, defaultVlan, nicVlans: Object.fromEntries(pvids) };
+  return { ...bridge, defaultVlan, nicVlans: Object.fromEntries(pvids) };
 }
 
 const cablesOf = (port: HostLink, links: readonly HostLink[]): readonly HostCable[] =>

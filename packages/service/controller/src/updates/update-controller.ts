@@ -20,6 +20,7 @@ import {
   nextHostUpdateStep,
   nextRunStep,
   releasedHost,
+  remainingVms,
   runAfterSteps,
   stoppedRun,
   unconfirmedRemovals,
@@ -30,7 +31,16 @@ import {
   withoutReturn,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
-import { TrunklineError, commandLine, defined, holdsMemory, messageOf, taskId, taskOfUpdate } from "@trunkline/model";
+import {
+  TrunklineError,
+  commandLine,
+  defined,
+  holdsMemory,
+  messageOf,
+  taskId,
+  taskOfUpdate,
+  vmId,
+} from "@trunkline/model";
 import type {
   ClusterEvent,
   HostName,
@@ -55,6 +65,7 @@ import type { StandbyController } from "../power/standby-controller.ts";
 import { vmsHeldBy } from "../state/vms-with-memory.ts";
 import type { VmReturns } from "../maintenance/vm-returns.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { refuseToStopOwnVm } from "../hosts/own-vm.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 import { readHealth } from "./host-health.ts";
@@ -288,7 +299,9 @@ export class UpdateController implements UpdatePlane {
   /** @throws vm.unknown, vm.ambiguous, vm.transient. */
   #withVmIds({ options }: UpdateSpec): UpdateOptions {
     const shutDown = options.shutDown?.map((wanted) => {
-      const { id, name, persistent } = chooseVm(this.#options.snapshot(), wanted, undefined);
+      const vm = chooseVm(this.#options.snapshot(), wanted, undefined);
+      const { id, name, persistent } = vm;
+      refuseToStopOwnVm(this.#options.world, vm);
       if (persistent) return id;
       throw new TrunklineError(
         "vm.transient",
@@ -479,6 +492,7 @@ export class UpdateController implements UpdatePlane {
       preparation,
       standby: this.#options.standby.phaseOf(host),
       toShutDown: phase === "emptying" ? await this.#runningOf(run, host, signal) : [],
+      remaining: evacuation && remainingVms(evacuation),
       isHeld: this.#isHeldForUpdate(host),
       evacuation: evacuation === undefined || evacuation.state === "cancelled" ? "none" : evacuation.state,
       ...(stuck === undefined || stuck.length === 0 ? {} : { stuckWhy: stuck.join("; ") }),
@@ -665,7 +679,11 @@ export class UpdateController implements UpdatePlane {
     const waiting = run.hosts.flatMap((one) => (one.phase === "waiting" ? [one.host] : []));
     const next = waiting.slice(0, (run.options.atOnce ?? 1) - 1);
     const lastChoices = [...hostsWithoutWayBack(snapshot(), host, packages), ...next];
-    await maintenance.emptyForUpdate(host, actor, lastChoices, taskId("update", run.id));
+    await maintenance.emptyForUpdate(host, actor, {
+      lastChoices,
+      parent: taskId("update", run.id),
+      stopsLast: run.options.shutDown?.map(vmId),
+    });
   }
 
   /**

@@ -136,6 +136,23 @@ describe("a VM that is shut down for the update", () => {
     });
   });
 
+  it.each([
+    { isOtherStuck: true, state: "paused", shutdowns: 0 },
+    { isOtherStuck: false, state: "completed", shutdowns: 1 },
+  ])("is shut down only after all other VMs have left: %j", async ({ isOtherStuck, state, shutdowns }) => {
+    await UpdateScenario.play(clusterOf(3), async (stage) => {
+      const beside: (readonly string[])[] = [];
+      stage.cluster.hooks.onCall = ({ name, when }) => {
+        if (name === "shut-down-vm" && when === "before") beside.push(stage.vmsOn("h1"));
+        return isOtherStuck && name === "begin" ? { refuse: "it has a 9p share" } : undefined;
+      };
+      await stage.begin(["h1"], { shutDown });
+      expect(await stage.rest()).toMatchObject({ state });
+      expect(beside.slice(0, 1)).toEqual(Array.from({ length: shutdowns }, () => ["h1a"]));
+      expect(stage.vmsOn("h1")).toEqual(["h1a", "h1b"]);
+    });
+  });
+
   it("starts again if the run is stopped while its guest shuts down", async () => {
     await UpdateScenario.play(clusterOf(3), async (stage) => {
       let isAsked = false;

@@ -7,6 +7,7 @@
  * - A cancellation is in the record before it is answered. After that, no further VM begins.
  */
 import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults, hostsWithSlots } from "@trunkline/scheduler";
+import { isOwnVm } from "../hosts/own-vm.ts";
 import type { BulkChoice, BulkPace } from "@trunkline/scheduler";
 import {
   afterWaking,
@@ -57,7 +58,7 @@ const limits = {
 
 export interface BulkTasksOptions {
   readonly stopSignal: AbortSignal;
-  readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
+  readonly world: Pick<World, "ownMachine" | "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
   readonly store: Pick<Store, "intents" | "journal">;
   readonly cluster: Pick<ClusterView, "requireReady">;
   readonly snapshot: () => Snapshot;
@@ -201,7 +202,8 @@ export class BulkTasks implements BulkPlane {
     const ids = idsOf(vms, seen);
     const mayBeOff = options.allowOffline;
     const arrivals = unfinished.all();
-    return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, snapshot: seen, arrivals, pace });
+    const ownVm = seen.vms.find((vm) => isOwnVm(this.#options.world, vm))?.id;
+    return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, ownVm, snapshot: seen, arrivals, pace });
   }
 
   async #decide(record: BulkRecord): Promise<Decision<BulkRecord>> {

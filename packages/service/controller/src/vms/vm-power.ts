@@ -24,6 +24,7 @@ import type {
 import { sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { Store, ServiceLog, Hypervisor } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
+import { refuseToStopOwnVm } from "../hosts/own-vm.ts";
 import type { Failover } from "../failover/failover.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { MovePlane } from "../plane/control-plane.ts";
@@ -268,6 +269,7 @@ export class VmPower {
     const copy = activeCopy(this.#options.snapshot(), vm, "refused");
     const { name, host, persistent } = copy;
     const stops = action === "shutdown" || action === "power-off";
+    if (stops || action === "suspend") refuseToStopOwnVm(this.#options.world, copy);
     if (!persistent && !mayVanish && stops)
       throw new TrunklineError(
         "vm.transient",

@@ -1,4 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
+import type { PeerLogin } from "@trunkline/migration";
 import type { TcpSocket, VmStarter } from "@trunkline/model";
 import { defaultMigrationPorts, unknownProfile, unknownResources } from "@trunkline/ports";
 import type {
@@ -37,6 +38,13 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),
   gnuTls: async (_pid, signal) => await line.lacks("libraries", signal),
   armProcessor: async (signal) => await line.lacks("arm64 processor", signal),
+  openLibvirt: async (uri, signal) =>
+    await line.ask<PeerLogin>(signal, () => {
+      const peer = line.hosts().find((host) => host.uri === uri && host.answers);
+      return known(
+        peer === undefined ? { kind: "refused", why: "no route to host" } : { kind: "opened", hostUuid: peer.uuid },
+      );
+    }),
   canRelay: async (signal) =>
     await line.ask<true>(signal, ({ spec }) => (spec.hasPython === true ? known(true) : unknown("python3 is missing"))),
   cockpitPort: async (signal) => await line.ask(signal, () => known(null)),

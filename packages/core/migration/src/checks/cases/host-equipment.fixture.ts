@@ -108,7 +108,7 @@ export const hostEquipmentCases = (): readonly CheckCase[] => [
   ["shared-folder", "the same folder", shared({}), "pass"],
   ["shared-folder", "missing", shared({ sharedFolders: [{ path: "/srv/x", found: absent }] }), "block"],
   ["shared-folder", "another folder", shared({ sharedFolders: [{ path: "/srv/x", found: different }] }), "block"],
-  ["shared-folder", "not compared", shared({ sharedFolders: [] }), "unknown"],
+  ["shared-folder", "not compared", shared({ sharedFolders: [] }), "block"],
   ["virtiofs", "all are new enough", shared({}), "pass"],
   ["virtiofs", "an old virtiofsd on the target", shared({ virtiofsd: daemons(newDaemon, oldDaemon) }), "block"],
   ["virtiofs", "an old virtiofsd on the source", shared({ virtiofsd: daemons(oldDaemon, newDaemon) }), "block"],

@@ -20,13 +20,13 @@ export const placeCases = (): readonly CheckCase[] => [
   [
     "controller-vm",
     "Trunkline runs in it, and its host reaches the target",
-    { controllerVm: { hasPeerUri: true } },
+    { controllerVm: { hasPeerUri: true, isLocked: true } },
     "warn",
   ],
   [
     "controller-vm",
     "Trunkline runs in it, and its host does not reach the target",
-    { controllerVm: { hasPeerUri: false } },
+    { controllerVm: { hasPeerUri: false, isLocked: true } },
     "block",
   ],
   ["controller-vm", "Trunkline runs elsewhere", {}, "silent"],

@@ -108,6 +108,8 @@ export interface HostNetworking {
 export type BridgeMake = "linux" | "openvswitch";
 
 export interface HostBridge {
+  /** The ports of VMs that do not reach each other. Absent: none, or not read. */
+  readonly isolatedPorts?: readonly string[];
   readonly name: string;
   readonly make: BridgeMake;
   readonly mtu?: number;

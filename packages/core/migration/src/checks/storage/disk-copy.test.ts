@@ -14,7 +14,7 @@ describe("a disk that other VMs may use", () => {
   it.each(blocked)("%s: %s: is not copied, and the block cannot be accepted", (_rule, _when, change) => {
     const move = facts(change);
     expect(diskCopiesOf(move)).toEqual([]);
-    const judged = acceptBlocks(checkMove(move), rulesWith("binding"), "ada");
+    const judged = acceptBlocks(checkMove(move), { accept: rulesWith("binding") }, "ada");
     expect(judged.find(({ rule }) => rule === "disk-shared")).toMatchObject({ severity: "block" });
   });
 

@@ -107,7 +107,7 @@ function whyShared(
   }
   if (unasked.length === 0) return undefined;
   const message = `it is unknown whether another VM uses ${path}. ${unasked.map(({ host, why }) => `${host}: ${why}`).join("; ")}`;
-  const isUncertain = mayBeShared === true || unasked.some(({ host }) => host === source);
+  const isUncertain = mayBeShared !== false || unasked.some(({ host }) => host === source);
   const hosts = [...new Set(unasked.map(({ host }) => host))].join(", ");
   return isUncertain
     ? block(message, `try again when libvirt on ${hosts} answers`)

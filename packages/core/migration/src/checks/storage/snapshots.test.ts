@@ -20,7 +20,7 @@ it("does not pass a snapshot whose file could not be compared", () => {
   const found = [snapshot({ isExternal: true, files: [path] })];
   const all = facts({ ...having(found), snapshots: known({ found, files: [{ path, isShared: unknown("denied") }] }) });
   const results = checkMove(all).filter(({ rule }) => rule === "snapshots");
-  expect(results.map(({ severity }) => severity)).toEqual(["unknown"]);
+  expect(results.map(({ severity }) => severity)).toEqual(["block"]);
   expect(results[0]?.message).toContain(`${path} (denied)`);
   expect(lostSnapshots(all)).toEqual([]);
 });

@@ -4,15 +4,15 @@ import type { Known } from "../known.ts";
 
 /**
  * Compares an image of the source with the image under the same name on the target. `unknown`: it may be the VM's own
- * file.
+ * file. `isLocal`: the source has the image on a file system of its own.
  */
 export type ImageIdentity =
   | { readonly kind: "same"; readonly by: string }
   /** Another image with the same content. This is sufficient if nothing writes to it. */
   | { readonly kind: "copy"; readonly by: string }
-  | { readonly kind: "different"; readonly by: string }
+  | { readonly kind: "different"; readonly by: string; readonly isLocal?: true }
   /** The target has no file or device with this name. This was checked with sufficient permissions. */
-  | { readonly kind: "absent"; readonly by: string }
+  | { readonly kind: "absent"; readonly by: string; readonly isLocal?: true }
   | { readonly kind: "unknown"; readonly why: string };
 
 export interface DiskProof {

@@ -4,7 +4,7 @@ import { foundOnTarget, howToCompare, copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "../facts.ts";
 import type { DiskProof, LayerProof } from "./storage-facts.ts";
 
-type DiskOutcome = Pick<CheckResult, "severity" | "message" | "fix"> & { readonly rule?: CheckRule };
+type DiskOutcome = Pick<CheckResult, "severity" | "message" | "fix" | "isLocalDisk"> & { readonly rule?: CheckRule };
 
 export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
   const copied = new Set(copiedDisks(facts).map(({ target }) => target));
@@ -19,8 +19,11 @@ export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
     const below = layers.flatMap((layer, at) => verdictOnLayer(facts, disk, layer, disk.backingChain?.[at]) ?? []);
     const own = isCopied ? [] : [verdictOn(facts, disk, disk.backing, proof)];
     const isMedium = disk.device === "cdrom" || disk.device === "floppy";
-    const usualRule = ({ severity }: DiskOutcome): CheckRule =>
-      isMedium && severity === "block" ? "host-local-backing" : "disk-reachable";
+    const usualRule = ({ severity }: DiskOutcome): CheckRule => {
+      if (isMedium && severity === "block") return "host-local-backing";
+      const isOnlyRead = disk.device === "cdrom" || (isMedium && disk.isReadOnly);
+      return isOnlyRead && severity === "unknown" ? "disk-access" : "disk-reachable";
+    };
     return [...own, ...below].map((verdict) => ({
       subject,
       ...verdict,
@@ -57,6 +60,7 @@ function verdictOn(
   if (found.kind === "absent" || found.kind === "different" || (found.kind === "copy" && isWritten))
     return {
       ...(isWritten && found.kind !== "absent" ? { rule: "other-disk" } : {}),
+      ...(found.kind !== "copy" && found.isLocal === true ? { isLocalDisk: true } : {}),
       severity: "block",
       message:
         found.kind === "absent"
@@ -82,6 +86,7 @@ function verdictOn(
   // Equal addresses mean the same disk. Only the test on the target shows whether the target can reach it.
   if (found.kind === "same" && backing.kind === "network" && backing.hosts.length > 0 && proof?.opens.known === false)
     return {
+      rule: "disk-access",
       severity: "unknown",
       message: `it is unknown whether ${target} can open ${what}: ${proof.why}`,
       fix: accessFix(facts, what),

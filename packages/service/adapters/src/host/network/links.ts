@@ -31,7 +31,10 @@ const linkSchema = z.object({
         })
         .partial()
         .optional(),
-      info_slave_data: z.object({ state: z.unknown(), perm_hwaddr: z.string() }).partial().optional(),
+      info_slave_data: z
+        .object({ state: z.unknown(), perm_hwaddr: z.string(), isolated: z.unknown() })
+        .partial()
+        .optional(),
     })
     .optional(),
 });
@@ -60,6 +63,7 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
       defaultVlan: isVlanAware ? defaultVlan : undefined,
       isStandby: linkinfo?.info_slave_data?.state === "BACKUP" ? (true as const) : undefined,
       isBlocked: linkinfo?.info_slave_data?.state === "blocking" ? (true as const) : undefined,
+      isIsolated: linkinfo?.info_slave_data?.isolated === true ? (true as const) : undefined,
       isOpening: ["listening", "learning"].includes(String(linkinfo?.info_slave_data?.state))
         ? (true as const)
         : undefined,

@@ -1,5 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
-import type { Known } from "@trunkline/migration";
+import type { Known, PeerLogin } from "@trunkline/migration";
 import type { Version } from "@trunkline/model";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
@@ -8,14 +8,16 @@ import {
   askShell,
   bootIdCommand,
   bootIdIn,
+  hasTimedOut,
   isAbsent,
   knownOr,
   lastLine,
+  neverRan,
   runsCommands,
   unknownOnError,
 } from "../../shell/commands.ts";
-import type { HostShell } from "../../shell/host-shell.ts";
-import { readProtected, runAllowed } from "../../shell/privileges.ts";
+import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { readProtected, runAllowed, scriptAsRoot } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
 import { readResources } from "./resources.ts";
 import { readSystemProfile } from "./system-profile.ts";
@@ -36,10 +38,25 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   gnuTls: async (pid, signal) => await gnuTlsOf(shell, pid, signal),
   armProcessor: async (signal) =>
     await askShell(shell, ["cat", "/proc/cpuinfo"], signal, ({ stdout }) => armProcessorIn(stdout)),
+  openLibvirt: async (uri, signal) =>
+    await askShell(shell, scriptAsRoot("peer-uri", peerScript, uri), signal, peerLoginIn),
   canRelay: async (signal) => await canRun("relay", shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
 });
+
+/** A login that hangs is an answer too, so the script ends before the limit of the shell. Its first line proves root. */
+const peerScript = 'command -v virsh || exit 127; LC_ALL=C timeout 8 virsh -c "$1" capabilities </dev/null';
+
+function peerLoginIn({ status, stdout, stderr }: ShellResult): PeerLogin | undefined {
+  const hostUuid = /<host>\s*<uuid>([^<]+)/.exec(stdout)?.[1];
+  if (hostUuid !== undefined) return { kind: "opened", hostUuid };
+  if (status === 0 || !/virsh$/m.test(stdout) || neverRan.includes(status)) return undefined;
+  return {
+    kind: "refused",
+    why: hasTimedOut(status) ? "no answer within 8 s" : lastLine(stderr).replace(/^error: /, ""),
+  };
+}
 
 /** Parses the first number of /proc/uptime, see proc(5). */
 function secondsIn(stdout: string): number | undefined {
@@ -130,6 +147,7 @@ export function readQemuConfig(text: string): QemuConfig {
   return {
     sharedFolders: [...folders.matchAll(/"([^"]+)"/g)].flatMap(([, folder]) => folder ?? []),
     runsAsRoot: user === "root" || user === "+0" || user === "0",
+    lockManager: textSetting(settings, "lock_manager")?.replace(/^nop$/, "") || undefined,
     tlsPriority: textSetting(settings, "migrate_tls_priority") ?? textSetting(settings, "default_tls_priority"),
   };
 }

@@ -7,7 +7,7 @@ import type { HostFiles } from "@trunkline/ports";
 import { folderOf } from "./identify-files.ts";
 import { isOneFolder } from "./disk-marker.ts";
 import { pathOf } from "./disk-identity.ts";
-import { compare, openedDifferently } from "./disk-place.ts";
+import { compare, isLocalType, openedDifferently } from "./disk-place.ts";
 
 type PlaceOf = readonly [files: HostFiles, path: string];
 
@@ -54,7 +54,10 @@ export async function compareImages(
     await Promise.all([source, target].map(async ([files, path]) => (await files.identify([choose(path)], signal))[0]));
   const [there, here] = await onBoth((path) => path);
   if (there === undefined || here === undefined) return { kind: "unknown", why: "the host was not queried" };
-  const found = compare(there, here) ?? (await byMarker(source, target, there.place, here.place, signal));
+  const compared = compare(there, here) ?? (await byMarker(source, target, there.place, here.place, signal));
+  const isLocal = there.place.kind === "file" && isLocalType(there.place.mount?.type ?? "");
+  const isMissing = compared.kind === "absent" || compared.kind === "different";
+  const found = isLocal && isMissing ? { ...compared, isLocal } : compared;
   const [thereFolder, hereFolder] = found.kind === "absent" ? await onBoth(folderOf) : [];
   if (thereFolder !== undefined && hereFolder !== undefined)
     // A client of a shared file system may cache for a while that a new file was absent.

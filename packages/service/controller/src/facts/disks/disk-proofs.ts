@@ -7,11 +7,19 @@ import type { HostFiles } from "@trunkline/ports";
 import { compareBackings } from "./disk-compare.ts";
 import { nameOf, pathOf } from "./disk-identity.ts";
 import { iscsiUriOf, isCephImage } from "./network-disks.ts";
+import type { PoolProofs } from "./pool-proofs.ts";
 import { noShell } from "@trunkline/ports";
 
+/** The ways to the images of both hosts. */
+export interface DiskAccess {
+  readonly source: HostFiles | undefined;
+  readonly target: HostFiles | undefined;
+  /** Absent if the answer is for a restart after a failure, in which the source cannot take part. */
+  readonly pools?: PoolProofs | undefined;
+}
+
 export async function tryDisk(
-  source: HostFiles | undefined,
-  target: HostFiles | undefined,
+  { source, target, pools }: DiskAccess,
   disk: VmDisk,
   signal: AbortSignal,
   renames?: Renames,
@@ -20,15 +28,13 @@ export async function tryDisk(
   const layers = [disk.backing, ...(disk.backingChain ?? [])];
   const [opened, ...proofs] = await Promise.all([
     openedBy(target, renamedDisk(disk, renames), signal),
-    ...layers.map(async (backing, at): Promise<LayerProof> => ({
-      image: nameOf(renamedImage(backing, renames)),
-      found: await compareBackings(
-        [source, backing],
-        [target, renamedImage(backing, renames)],
-        isWritten && at === 0,
-        signal,
-      ),
-    })),
+    ...layers.map(async (backing, at): Promise<LayerProof> => {
+      const [renamed, isTop] = [renamedImage(backing, renames), isWritten && at === 0];
+      const found = await compareBackings([source, backing], [target, renamed], isTop, signal);
+      // An unknown medium blocks nothing, so it justifies no test volume.
+      const better = disk.device === "cdrom" ? undefined : pools?.improve(found, [backing, renamed], isTop, signal);
+      return { image: nameOf(renamed), found: (await better) ?? found };
+    }),
   ]);
   return { target: disk.target, ...opened, layers: await withRecordedChain(target, { disk, renames }, proofs, signal) };
 }

@@ -2,18 +2,14 @@ import { renameOfImage } from "@trunkline/model";
 import type { Renames } from "@trunkline/model";
 import { known, unknown } from "@trunkline/migration";
 import type { Known, SnapshotFacts } from "@trunkline/migration";
-import { noShell } from "@trunkline/ports";
-import type { HostFiles } from "@trunkline/ports";
-import { compareImages } from "./disk-compare.ts";
+import { compareBackings } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
-import { tryRead } from "../../concurrency/try-read.ts";
+import type { DiskAccess } from "./disk-proofs.ts";
 import type { VmParts } from "../vm-parts.ts";
-
-type Ends = readonly [source: HostFiles | undefined, target: HostFiles | undefined];
 
 export async function inspectSnapshots(
   { current: vm, snapshots }: VmParts,
-  ends: Ends,
+  ends: DiskAccess,
   signal: AbortSignal,
   renames?: Renames,
 ): Promise<Known<SnapshotFacts>> {
@@ -30,14 +26,14 @@ export async function inspectSnapshots(
 }
 
 async function isShared(
-  [source, target]: Ends,
+  { source, target, pools }: DiskAccess,
   path: string,
   renames: Renames | undefined,
   signal: AbortSignal,
 ): Promise<Known<boolean>> {
-  if (source === undefined || target === undefined) return unknown(noShell);
-  const targetPath = renameOfImage({ kind: "file", path }, renames)?.path ?? path;
-  const found = await tryRead(compareImages([source, path], [target, targetPath], true, signal));
-  if (!found.known) return found;
-  return found.value.kind === "unknown" ? unknown(found.value.why) : known(found.value.kind === "same");
+  const own = { kind: "file", path } as const;
+  const other = { ...own, path: renameOfImage(own, renames)?.path ?? path };
+  const byFiles = await compareBackings([source, own], [target, other], true, signal);
+  const found = (await pools?.improve(byFiles, [own, other], true, signal)) ?? byFiles;
+  return found.kind === "unknown" ? unknown(found.why) : known(found.kind === "same");
 }

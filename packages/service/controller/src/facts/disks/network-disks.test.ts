@@ -64,7 +64,7 @@ it.each<readonly [string, VmDisk, HostFiles | undefined, HostFiles | undefined, 
   const kept = { vm: id, name: "web1", host: hostName("h1"), description, disks } as unknown as BackedUpVm;
   const definitions = { diskChanges: async () => [], folderProofs: async () => [] };
   const h2 = hostName("h2");
-  const before = [await tryDisk(source, target, own, never)];
+  const before = [await tryDisk({ source, target }, own, never)];
   const after = await proveBackedUpDisks({ world: { files: () => target }, definitions }, kept, h2, never);
   const blocks = [
     checkMove(facts({ vm: description, disks: before })),

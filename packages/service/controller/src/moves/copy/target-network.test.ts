@@ -26,7 +26,7 @@ test("frames test the guest's VLANs during the copy, but not during its last pas
     guestTraffic: [{ mac: network.nic.mac, vlans: known([{ vlan: 30, arrives: known(true) }]) } as GuestTraffic],
   });
   let isCopying = true;
-  const watch = new TargetNetwork(world, { source, target } as MoveRequest, ofMove);
+  const watch = new TargetNetwork(world, { source, target, asked: {} } as MoveRequest, { facts: ofMove, checks: [] });
   const watching = watch.watch(
     () => undefined,
     end.signal,

@@ -2,9 +2,9 @@
  * Watches during a copy whether the VM's networks still reach the target. It reads the record, and adds tests of its
  * own. Only the hosts send, because an announcement of the VM could cross its switch-over.
  */
-import { areHostsJoined, gapsOfNic, networksOnTarget, usedNetworks } from "@trunkline/migration";
+import { acceptedLoss, areHostsJoined, gapsOfNic, networksOnTarget, usedNetworks } from "@trunkline/migration";
 import type { MoveFacts, UsedNetwork } from "@trunkline/migration";
-import { propertiesOf, isBefore } from "@trunkline/model";
+import { isBefore } from "@trunkline/model";
 import type { HostName, MoveRequest, VmNic } from "@trunkline/model";
 import { unlessAborted, timelineOf } from "@trunkline/ports";
 import { tryRead } from "../../concurrency/try-read.ts";
@@ -15,6 +15,7 @@ import type { InformedWorld } from "../../knowledge/knowledge.ts";
 import { networkingOf } from "../../network/host-bridges.ts";
 import { readFabric } from "../../network/read-fabric.ts";
 import { testNetworks } from "../../readiness/test-networks.ts";
+import type { JudgedMove } from "../judged-move.ts";
 import type { TargetWatch } from "./target-storage.ts";
 import { networkEnd } from "../../readiness/network-end.ts";
 
@@ -32,11 +33,17 @@ export class TargetNetwork implements TargetWatch {
   readonly #world: InformedWorld;
   readonly #request: MoveRequest;
   readonly #beganAt: string;
+  /** The losses that a person has accepted, by the address of the NIC. */
+  readonly #accepted: ReadonlyMap<string, ReturnType<typeof acceptedLoss>>;
   #facts: MoveFacts;
   #doubtfulTest: Promise<unknown> | undefined;
 
-  /** @param late the complete facts, if the source still listens to the guest. */
-  constructor(world: InformedWorld, request: MoveRequest, facts: MoveFacts, late?: Promise<{ facts: MoveFacts }>) {
+  constructor(
+    world: InformedWorld,
+    request: MoveRequest,
+    { facts, checks, late }: Pick<JudgedMove, "facts" | "checks" | "late">,
+  ) {
+    this.#accepted = new Map(facts.vm.nics.map((nic) => [nic.mac, acceptedLoss(facts, checks, nic)]));
     this.#world = world;
     this.#request = request;
     this.#facts = facts;
@@ -78,11 +85,10 @@ export class TargetNetwork implements TargetWatch {
     }
   }
 
-  /** None if a person has accepted that the VM may lose its network. */
   get #nics(): readonly VmNic[] {
-    const { accept = [] } = this.#request;
-    const isAccepted = accept.some((rule) => propertiesOf(rule).topics.includes("network"));
-    return isAccepted ? [] : this.#facts.vm.nics.filter(isConnected);
+    // The VM returns from a host that cuts it off, so that no frame of this host arrives.
+    if (this.#request.asked.undoes !== undefined) return [];
+    return this.#facts.vm.nics.filter((nic) => isConnected(nic) && this.#accepted.get(nic.mac) !== "all");
   }
 
   /** The checks have judged all earlier losses. */
@@ -93,7 +99,7 @@ export class TargetNetwork implements TargetWatch {
           tag,
           counts: ({ testedAt, bytes, isCertain }) =>
             isBefore(timelineOf(this.#world.clock), this.#beganAt, testedAt) &&
-            (bytes === undefined || isCertain === true),
+            (bytes === undefined || (isCertain === true && !this.#accepted.get(nic.mac))),
         });
         return gaps.length > 0;
       }),

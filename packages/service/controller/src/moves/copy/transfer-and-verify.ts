@@ -77,7 +77,7 @@ export async function transferAndVerify(
       handover,
       observer,
       disks: renamedVm(facts.vm, request.renames).disks,
-      network: new TargetNetwork(world, request, facts, judged.late),
+      network: new TargetNetwork(world, request, judged),
       ...signals,
     });
     const [handedOver, figures, links, arrived, disks, descriptions] = await Promise.all([

@@ -177,7 +177,7 @@ export async function judgeManagedMove(
     ...groupChecks(vm, followers, target),
     ...ofFollowers,
   ]);
-  const checks = acceptBlocks(found, asked.accept, asked.asked.by);
+  const checks = acceptBlocks(found, asked, asked.asked.by);
   const isBlockedByCount = checks.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");
   const request: MoveRequest = {
     ...asked,
