@@ -5,7 +5,7 @@
 import { fileURLToPath } from "node:url";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
-import type { Evacuation, EvacuationPlan } from "@trunkline/model";
+import type { Evacuation, EvacuationPlan, MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import type { Ended } from "./testing/command.fixture.ts";
@@ -44,10 +44,10 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
   };
   const uriOf = (host: string): string =>
     `qemu+tcp://${lab.plan.hosts.find(({ node }) => node.name === host)?.managementAddress}/system`;
-  /** During the evacuation, the VM has to answer one message after the other on the same TCP connection. */
-  const evacuate = async (host: string): Promise<Evacuation> => {
+  /** During the command, the VM has to answer one message after the other on the same TCP connection. */
+  const withSession = async (...words: readonly string[]): Promise<unknown> => {
     const end = new AbortController();
-    const entering = trunkline("host", "maintenance", "enter", host).finally(() => end.abort());
+    const running = trunkline(...words).finally(() => end.abort());
     const waitsMs: number[] = [];
     while (!end.signal.aborted) {
       const askedMs = performance.now();
@@ -55,8 +55,10 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
       waitsMs.push(performance.now() - askedMs);
     }
     process.stderr.write(`${waitsMs.length} answers, the slowest after ${Math.max(...waitsMs).toFixed(0)} ms\n`);
-    return ((await entering).json as { readonly evacuation: Evacuation }).evacuation;
+    return (await running).json;
   };
+  const evacuate = async (host: string): Promise<Evacuation> =>
+    ((await withSession("host", "maintenance", "enter", host)) as { readonly evacuation: Evacuation }).evacuation;
 
   test(
     "without peerUri its VM stays and is named with the fix, and the other VM is migrated",
@@ -81,21 +83,22 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
   );
 
   test(
-    "with peerUri its VM is migrated by its host, and keeps its session",
+    "with peerUri and without a lock, only a person has its VM migrated, and it keeps its session",
     async () => {
       expect(await trunkline("host", "remove", "h2")).toMatchObject({ exitCode: 0 });
       await add("h2", "--peer-uri", uriOf("h2"));
       const { state, vms } = await evacuate("h1");
-      // The list keeps web from the first evacuation, so that web returns after the maintenance.
-      const moved = ["control", "web"].map((vm) => ({ name: vm, state: "moved", target: "h2" }));
-      const byName = vms.toSorted((one, other) => one.name.localeCompare(other.name));
-      expect({ state, vms: byName }).toMatchObject({ state: "done", vms: moved });
+      expect([state, vms.find((vm) => vm.name === "control")?.why]).toEqual([
+        "stuck",
+        expect.stringContaining("no lock is known to protect its disks"),
+      ]);
+      await expectRunsOnceOn(lab, "h1", "control");
+
+      const report = await withSession("migrate", "control", "--to", "h2");
+      expect(report).toMatchObject({ outcome: "completed", source: "h1", runsOn: "h2" });
       await expectRunsOnceOn(lab, "h2", "control");
-      const { json } = await trunkline("move", "show", byName[0]?.move ?? "");
-      expect(json).toMatchObject({
-        request: { driver: "peer-to-peer" },
-        report: { outcome: "completed", source: "h1", runsOn: "h2" },
-      });
+      const { json } = await trunkline("move", "show", (report as MoveReport).moveId);
+      expect(json).toMatchObject({ request: { driver: "peer-to-peer" } });
     },
     timeoutMs,
   );
