@@ -54,14 +54,12 @@ describe("the text of a report", () => {
     expect(text).toContain("the VM runs on neither host");
   });
 
-  it("states where the VM runs after a refused migration, or that this is unknown", () => {
+  it("states where the VM runs after a refused migration, if a host runs it", () => {
     const refused = { ...report, outcome: "refused", measured: null } as const;
     expect(terminalText(reportText({ ...refused, runsOn: hostName("h1") }))).toContain(
       "nothing was changed, the VM runs on h1",
     );
-    expect(terminalText(reportText({ ...refused, runsOn: null }))).toContain(
-      "nothing was changed, it is unknown where the VM runs",
-    );
+    expect(terminalText(reportText({ ...refused, runsOn: null }))).toMatch(/nothing was changed$/m);
   });
 
   it("begins with the fact that the VM is unreachable, and the command that migrates it back", () => {

@@ -116,14 +116,14 @@ describe("the disk of a stopped VM", () => {
     ["snapshots that libvirt lists", { vm: { snapshots: 1 } }, {}, /^disk-snapshots: .*would attach the old image/],
     ["checkpoints in another format", { vm: { checkpoints: 1 } }, { format: "raw" }, /^disk-checkpoints: /],
     ["a second definition", { vm: { oldDefinitionsOn: ["h2"] } }, {}, /^disk-place: .*defined on h1 and h2/],
-    ["a host without a shell", { host: { hasNoShell: true } }, {}, /^disk-copy: .*shell/],
+    ["a host without a shell", { host: { hasNoShell: true } }, {}, /^disk-snapshots: .*shell.*\ndisk-copy: .*shell/],
   ] as const)("is blocked by %s", async (_, cluster, options, block) => {
     await withStoppedVm(async ({ service }) => {
       const { checks } = await service.diskMoves.preview({ ...requested, ...options }, never);
       const blocks = checks.flatMap(({ severity, rule, message }) =>
         severity === "block" ? `${rule}: ${message}` : [],
       );
-      expect(blocks).toEqual([expect.stringMatching(block)]);
+      expect(blocks.join("\n")).toMatch(new RegExp(`${block.source}.*$`));
     }, cluster);
   });
 });

@@ -20,6 +20,10 @@ function stepsOf({ vmName, source, target, isPersistent, plan }: MoveRequest, st
   const lastWrites = hasCopiedDisks ? `. Only the copied disks on ${target} can have later writes` : "";
   if (isPersistent)
     return `start it from its disk, as after a power cut: ${commandLine`trunkline vm power-off ${vmName}`}; ${commandLine`trunkline vm start ${vmName}`}${lastWrites}`;
-  const save = `${commandLine`virsh dumpxml --migratable ${vmName}`} >vm.xml`;
-  return `start it from its disk, as after a power cut; on ${source}: ${save} && ${commandLine`virsh destroy ${vmName}`} && virsh create vm.xml${lastWrites}`;
+  const restart = [
+    commandLine`virsh dumpxml --migratable ${vmName} >vm.xml`,
+    commandLine`virsh destroy ${vmName}`,
+    "virsh create vm.xml",
+  ].join(" && ");
+  return `start it from its disk, as after a power cut; on ${source}: ${restart}${lastWrites}`;
 }
