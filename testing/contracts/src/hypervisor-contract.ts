@@ -5,6 +5,21 @@ import type { ContractClause, ContractHarness } from "./clause.ts";
 
 export const hypervisorContract: readonly ContractClause[] = [
   {
+    duty: "a host keeps one mark for each controller, and shows it to the others",
+    check: async ({ world, source, target }) => {
+      const [own, other] = [world.hypervisor(source), world.hypervisor(target)];
+      const first = { store: "a", machine: '<a> & "b"', startedAt: "1", role: "claims", counter: 1, ledMs: 0 } as const;
+      const [renewed, second] = [{ ...first, role: "leads", counter: 2 } as const, { ...first, startedAt: "2" }];
+      demandEqual(await own.renewMark?.(first, never), [], "the marks beside the first one");
+      await own.renewMark?.(renewed, never);
+      demandEqual(await own.renewMark?.(second, never), [renewed], "the marks beside the second one");
+      demandEqual(await other.renewMark?.(second, never), [], "the marks of another host");
+      for (const _ of ["present", "absent"]) await own.removeMark?.(first, never);
+      demandEqual(await own.renewMark?.(second, never), [], "the marks after a removal");
+      for (const hypervisor of [own, other]) await hypervisor.removeMark?.(second, never);
+    },
+  },
+  {
     duty: "a running VM is listed by its own host only, with the name that the host has in the inventory",
     check: async ({ world, source, target, vm, vmName, isPersistent }) => {
       const [own, others] = await Promise.all(

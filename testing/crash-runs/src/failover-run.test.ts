@@ -195,6 +195,7 @@ it(
       "hanging start",
       "clock back",
       "clock forward",
+      "other controller",
     ])
       expect(metrics.outcomes[phase]).toBeGreaterThan(0);
   },

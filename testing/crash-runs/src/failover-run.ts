@@ -6,6 +6,7 @@
  * - `unproven`: a host was considered off, but was on, and was not reset since it last renewed its lease.
  * - `cut-alive`: the power of a host was cut, or its reset requested, although others could see that the host was alive.
  * - `cut-early`: that happened before the host had been silent for the whole wait.
+ * - `two-controllers`: a second controller with another store has changed a host or a VM.
  * - `wrong-disk`: a VM started from a disk that is not its own newest disk.
  * - `down`: at the end a VM does not run although every host responds and has room.
  * - `left-over`: at the end a host still has the definition of a VM that runs elsewhere. libvirt keeps definitions with
@@ -20,6 +21,7 @@ import { silentLog, storeWith } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
 import { changesIn, SeededRandom, SimulatedCluster, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
 import { fenceAfterMs } from "@trunkline/scheduler";
 import { drawFailoverScenario, withCephClusters } from "./failover-scenario.ts";
@@ -31,6 +33,7 @@ import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
 import { withOwn } from "./with-own.ts";
 import { stepClockUntil } from "./clock-steps.ts";
+import { startService } from "./start-service.ts";
 
 export interface FailoverOverrides {
   readonly killPoints?: readonly KillPoint[];
@@ -74,6 +77,8 @@ class Run {
   readonly #starting = new Set<string>();
   readonly #newFailureOf = changesIn("failure");
   readonly #troubleSinceMs = new Map<string, number>();
+  /** True once a controller has run long enough to lead the hosts. */
+  #hasLed = false;
   #endsMs = 0;
 
   constructor(seed: number, given: FailoverOverrides) {
@@ -134,6 +139,7 @@ class Run {
     for (const fault of this.#scenario.faults) void this.#inject(fault);
     if (this.#given.faults === undefined && this.#given.isPunctual !== true) {
       const stage = { clock: this.#clock, cluster: this.#cluster, run: this.#run };
+      void this.#runOtherInstallation(new SeededRandom(this.#seed + 5 * apart));
       void stepClockUntil(this.#endsMs, { ...stage, random: new SeededRandom(this.#seed + 4 * apart) });
     }
     for (const killPoint of this.#given.killPoints ?? this.#drawKillPoints()) {
@@ -151,8 +157,28 @@ class Run {
     await service.stop(AbortSignal.abort());
   }
 
+  /**
+   * Starts a controller with another store. The first one is never down for as long as its mark lasts, so the second
+   * one must never act.
+   */
+  async #runOtherInstallation(random: SeededRandom): Promise<void> {
+    if (random.next() >= otherControllerRuns) return;
+    do await this.#clock.sleep(otherStartsMs * random.next(), never());
+    while (!this.#hasLed && this.#clock.nowMs() < this.#endsMs);
+    this.#run.event("other controller");
+    this.#cluster.hooks.markDelayMs = () => (random.next() < slowEvents ? random.next() * longestDelayMs : 0);
+    const store = await openStore({ path: ":memory:", clock: this.#clock });
+    const { process } = startService(this.#cluster, store, { name: otherName, machine: otherName, failover });
+    await this.#clock.sleep(Math.max(0, this.#endsMs - this.#clock.nowMs()), never());
+    process.kill();
+    await store.close();
+  }
+
   #begin(store: OpenStore, process: SimulatedProcess, watch: KillPointWatch): Service {
     this.#cluster.hooks.onCall = (call) => {
+      if (call.process === otherName && actions.has(call.name))
+        this.#run.violate("two-controllers", `the second controller has sent ${call.name} to ${call.host}`);
+      if (call.process === otherName) return undefined;
       if (call.process === process.name) watch.call(call.name, call.when);
       if (this.#clock.nowMs() >= this.#endsMs || this.#given.isPunctual === true) return undefined;
       return this.#random.next() < lostRatio ? "lose" : this.#delay(slowAnswers);
@@ -181,11 +207,12 @@ class Run {
       as: "service",
       observeIntervalMs: limits.simulatedObserveMs,
       maxMoves: limits.simulatedMoves,
-      failover: { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] },
+      failover,
       log: silentLog,
     });
     const life = service.start().then(() => {
       void this.#operate(service, process);
+      void process.world.clock.sleep(leadsAfterMs, never()).then(() => (this.#hasLed = true));
     });
     life.catch((error: unknown) => {
       if (process.isAlive) this.#run.violate("unsettled", `a controller failed: ${messageOf(error)}`);
@@ -433,6 +460,12 @@ const anywhere = {
 
 /** One signal per wait, because waits of killed processes never end. */
 const never = (): AbortSignal => new AbortController().signal;
+const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
+const otherName = "other-installation";
+const otherControllerRuns = 0.2;
+const otherStartsMs = 20_000;
+const leadsAfterMs = 5_000;
+const actions: ReadonlySet<string> = new Set(["start-vm", "define", "undefine", "destroy", "autostart", "power-off"]);
 const lostRatio = 0.002;
 const apart = 2_000_003;
 const slowRuns = 0.5;

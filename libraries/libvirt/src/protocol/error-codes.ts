@@ -23,6 +23,7 @@ export const remoteErrorCode = {
   noNodeDevice: 53,
   operationInvalid: 55,
   noInterface: 57,
+  noSecret: 66,
   configUnsupported: 67,
   operationTimeout: 68,
   migratePersistFailed: 69,

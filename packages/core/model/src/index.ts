@@ -26,6 +26,7 @@ export * from "./vms/migration-copies.ts";
 export * from "./verdict.ts";
 export type * from "./hosts/host-processes.ts";
 export * from "./hosts/after-waking.ts";
+export * from "./hosts/controller-mark.ts";
 export * from "./ids.ts";
 export * from "./hosts/in-standby.ts";
 export type * from "./hosts/install-progress.ts";

@@ -35,6 +35,7 @@ function actionOf({ id, kind, move, vm, vms: [name] = [], host, failedHost, hasF
   if (kind === "vm-unprotected" && host !== undefined)
     return { ...failover, command: commandLine`trunkline failover explain ${host}` };
   if (kind === "failover-reserve") return { ...failover, command: "trunkline failover explain" };
+  if (kind === "other-controller") return failover;
   if (kind === "failover-unprotected" || failedHost !== undefined || id.startsWith("name-unmatched:setting failover."))
     return failover;
   if (kind === "host-cpu" || kind === "host-memory") return showRecommendations;

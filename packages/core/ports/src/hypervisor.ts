@@ -12,6 +12,7 @@
 import type { CpuComparison, HostProcessor, ImageFile, RunningEmulator } from "@trunkline/migration";
 import type {
   ConsoleKind,
+  ControllerMark,
   CpuControl,
   CpuDefinition,
   DirtySample,
@@ -152,6 +153,14 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   describeVolume?(path: string, signal: AbortSignal): Promise<ImageFile | undefined>;
   /** Deletes a volume. Does nothing if it does not exist. The caller must ensure that the volume is not in use. */
   removeVolume(path: string, signal: AbortSignal): Promise<void>;
+
+  /**
+   * Adds a controller's mark, or replaces the mark with the same key. Marks need no shell, and end with the daemon.
+   * @returns the marks of other controllers, read after the write.
+   */
+  renewMark?(mark: ControllerMark, signal: AbortSignal): Promise<readonly ControllerMark[]>;
+  /** Does nothing if the host has no mark with this key. */
+  removeMark?(mark: ControllerMark, signal: AbortSignal): Promise<void>;
 
   progress(vm: VmId, signal: AbortSignal): Promise<TransferProgress | undefined>;
   tune(vm: VmId, bounds: TransferBounds, signal: AbortSignal): Promise<void>;

@@ -1,6 +1,7 @@
 import type { Store } from "./store.ts";
 
 export const storeWith = (store: Store, replaced: Partial<Store>): Store => ({
+  identity: store.identity,
   journal: store.journal,
   events: store.events,
   intents: store.intents,

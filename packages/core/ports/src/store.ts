@@ -59,6 +59,8 @@ import type { LoadHistory } from "./load-history.ts";
 import type { TaskChange, TaskRecords } from "./task-records.ts";
 
 export interface Store {
+  /** Is the same for each process that opens this store, and differs for a copy in another place. */
+  readonly identity: string;
   readonly journal: Journal;
   readonly events: EventLog;
   readonly intents: Intents;

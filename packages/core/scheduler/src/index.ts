@@ -38,7 +38,13 @@ export type { GuestWatch } from "./failover/guest-steps.ts";
 export { failoverQuestions, planFailover } from "./failover/plan-failover.ts";
 export { failoverReserve } from "./failover/reserve.ts";
 export type { ReserveChange } from "./failover/reserve.ts";
-export { planVerdict, protectionVerdict, unprotectedText, whyConfirmed } from "./failover/verdicts.ts";
+export {
+  otherControllerVerdict,
+  planVerdict,
+  protectionVerdict,
+  unprotectedText,
+  whyConfirmed,
+} from "./failover/verdicts.ts";
 export type { FailoverDryRun } from "./failover/verdicts.ts";
 export type { FailoverInput } from "./failover/plan-failover.ts";
 export { placeRestarts } from "./failover/place-restarts.ts";
@@ -47,6 +53,7 @@ export * from "./failover/restart-steps.ts";
 export * from "./forecast/demand-history.ts";
 export * from "./forecast/expected-loads.ts";
 export { hasCurrentData, refuseHeld, whyHeld } from "./host/availability.ts";
+export * from "./host/marks.ts";
 export * from "./host/network-loss.ts";
 export * from "./host/record.ts";
 export * from "./host/step.ts";

@@ -41,6 +41,7 @@ import type { VmInspector } from "./vms/vm-inspector.ts";
 import type { Problems } from "./alarms/problems.ts";
 import type { FabricAccess } from "./network/fabric-view.ts";
 import type { Drills } from "./drill/drills.ts";
+import type { HostMarks } from "./hosts/host-marks.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -61,6 +62,7 @@ export interface Parts {
   readonly placements: PlacementTracker;
   readonly diskQueue: DiskMoveQueue;
   readonly queue: MoveQueue;
+  readonly marks: HostMarks;
   readonly failover: Failover;
   readonly maintenance: MaintenanceController;
   readonly batches: BatchController;
@@ -123,6 +125,8 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
         await managed.stop();
       },
     },
+    // Stops after all work that needs the marks, but while the hosts are still connected.
+    { name: "marks on the hosts", stop: async () => await parts.marks.stop() },
     { name: "rate limits of migrations", stop: () => rates.close() },
     {
       name: "history of placements",
@@ -275,17 +279,18 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
 
 /** Settles interrupted migrations and reads every host once. VMs of unsettled migrations remain blocked. */
 async function surveyOnce(
-  { queue, diskQueue, hosts, managed, network, failover, questions: { signal } }: Parts,
+  { queue, diskQueue, hosts, managed, network, marks, failover, questions: { signal } }: Parts,
   { world: { clock }, as, takesOver, collector }: ServiceOptions,
 ): Promise<void> {
   const isSettled = queue.settleAllInterrupted();
   if (collector !== undefined) await inTime(isSettled, clock);
   const surveyed = hosts.refresh(signal);
   const managersRead = as === "service" ? managed.first(signal) : managed.refresh("all", signal);
+  const marked = as === "service" ? marks.startAfter(surveyed) : surveyed;
   // Failover starts early, because some interrupted migrations can be settled only after a host is confirmed off.
   if (as === "service") failover.startAfter(surveyed);
   await Promise.all([
-    takesOver === true ? inTime(surveyed, clock) : surveyed,
+    takesOver === true ? inTime(marked, clock) : marked,
     managersRead.then(async () => await network.first()),
   ]);
   if (as === "command") await Promise.all([isSettled, diskQueue.settled()]);

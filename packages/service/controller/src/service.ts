@@ -103,6 +103,7 @@ import { VmPower } from "./vms/vm-power.ts";
 import { livePolicy } from "./moves/judged-move.ts";
 import { Drills } from "./drill/drills.ts";
 import { withoutDrill } from "./drill/without-drill.ts";
+import { HostMarks } from "./hosts/host-marks.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -236,8 +237,18 @@ export class Service implements ControlPlane {
     const refreshHosts = async (some: readonly HostName[]): Promise<void> =>
       void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)]));
     const storeProblem = () => options.storeProblem?.() ?? this.storeErrors.problem;
+    const marks = new HostMarks({
+      world,
+      store,
+      stored: intents.otherMarks,
+      machine,
+      snapshot: ownHosts,
+      log,
+    });
+    const whyPassive = (): string | null => marks.whyPassive();
 
     const failover = new Failover({
+      marks,
       world,
       store,
       log,
@@ -374,6 +385,7 @@ export class Service implements ControlPlane {
     });
     const quarantine = new QuarantineController({ world, log, intents, outlivesProcess, snapshot: ownHosts, balance });
     const power = new PowerLoop({
+      whyPassive,
       world,
       store,
       networksAt: async (host, signal) => await this.readiness.networksAt(host, signal),
@@ -443,6 +455,7 @@ export class Service implements ControlPlane {
       batchRequests,
     });
     const updates = new UpdateController({
+      whyPassive,
       world,
       store,
       log,
@@ -547,6 +560,7 @@ export class Service implements ControlPlane {
       warningsOf: (rules) => failover.warningsOfRules(rules),
     });
     const enforcer = new CpuEnforcer({
+      whyPassive,
       world,
       log,
       snapshot: ownHosts,
@@ -633,6 +647,8 @@ export class Service implements ControlPlane {
     const { alarms: sending } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
     const ownProblems = () => ({
+      otherController: marks.other,
+      unmarkedHosts: marks.unmarked(),
       storeProblem: storeProblem(),
       overload: collector.ownDelay.overload,
       timeline: timelineOf(clock),
@@ -666,6 +682,7 @@ export class Service implements ControlPlane {
       ...observing,
       tasks,
       rates,
+      marks,
       failover,
       balance,
       cutOff,
@@ -684,6 +701,11 @@ export class Service implements ControlPlane {
     this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);
     this.#quarantine = quarantine;
 
+    marks.changed.listen((other) => {
+      intents.yieldTo(other);
+      this.problems.check();
+      if (cluster.isOpen) this.#observed([]);
+    });
     taskLog.cancelled.listen(() => {
       diskQueue.withdrawCancelled();
       queue.pump();

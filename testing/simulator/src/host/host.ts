@@ -2,7 +2,15 @@
  * A simulated host: its libvirt daemon, its QEMU processes and the resources that they use. VMs continue while the
  * daemon is dead, but no events are sent.
  */
-import type { JobKind, PowerReason, DomainState, TransferFigures, Version, VmId } from "@trunkline/model";
+import type {
+  JobKind,
+  PowerReason,
+  DomainState,
+  TransferFigures,
+  Version,
+  VmId,
+  ControllerMark,
+} from "@trunkline/model";
 import type { DiskImageRef, HypervisorEvent } from "@trunkline/ports";
 import { pace } from "../limits.ts";
 import { isCephPath } from "./ceph.ts";
@@ -88,6 +96,10 @@ export class Host {
   /** libvirt keeps these reasons only in the memory of its daemon. */
   readonly #stopReasons = new Map<VmId, PowerReason>();
   readonly autostarted = new Set<VmId>();
+  /** By their keys. */
+  readonly marks = new Map<string, ControllerMark>();
+  /** False: libvirt has no driver for secrets, or its access rules forbid them. */
+  takesMarks = true;
   /** Age of the memory that `virsh managedsave` has stored for a VM. The next start resumes it. */
   readonly savedMemory = new Map<VmId, number>();
   /** libvirt-guests with ON_BOOT=start: at boot, the host starts or resumes `guestsAtShutdown`. */
@@ -467,6 +479,7 @@ export class Host {
 
   /** The dead daemon loses its state and the migrations that it controlled. */
   #loseDaemon(): void {
+    this.marks.clear();
     this.#held.length = 0;
     this.daemonLife += 1;
     this.#stopReasons.clear();

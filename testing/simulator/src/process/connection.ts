@@ -238,7 +238,7 @@ export class Connection implements Client {
 export const unreachable = (host: HostName, doing: string, why: string): TrunklineError =>
   new TrunklineError("host.unreachable", `${host} is unreachable (could not ${doing}): ${why}`, { details: { host } });
 
-const refused = (host: HostName, doing: string, message: string, libvirtCode: number): TrunklineError =>
+export const refused = (host: HostName, doing: string, message: string, libvirtCode: number): TrunklineError =>
   new TrunklineError("host.failed", `${host} refused to ${doing}: ${message}`, { details: { host, libvirtCode } });
 
 /** VIR_ERR_INTERNAL_ERROR. */

@@ -75,6 +75,8 @@ export interface Call {
 export type CallFault = "lose" | "repeat" | { readonly refuse: string } | { readonly delayMs: number };
 
 export interface FaultHooks {
+  /** Delays a call about the marks of controllers. */
+  markDelayMs?: (() => number) | undefined;
   /** The hook may also cause other faults, for example kill the process or a daemon. */
   onCall?: (call: Call) => CallFault | undefined;
   onEvent?: (report: {

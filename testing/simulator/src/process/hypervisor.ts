@@ -17,8 +17,9 @@ import type {
   VmId,
   VmSnapshot,
   VmSummary,
+  ControllerMark,
 } from "@trunkline/model";
-import { TrunklineError, messageOf, powerTimeoutMs } from "@trunkline/model";
+import { TrunklineError, messageOf, powerTimeoutMs, markKeyOf } from "@trunkline/model";
 import type {
   DiskCopyOrder,
   DiskJobs,
@@ -375,6 +376,16 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
       { name: "facts", doing: "list its VMs with autostart", signal },
       (host) => new Set(host.autostarted),
     );
+  }
+
+  async renewMark(mark: ControllerMark, signal: AbortSignal): Promise<readonly ControllerMark[]> {
+    const key = markKeyOf(mark);
+    await this.#line.withMarks(signal, (marks) => marks.set(key, mark));
+    return await this.#line.withMarks(signal, (marks) => [...marks.values()].filter((one) => markKeyOf(one) !== key));
+  }
+
+  async removeMark(mark: ControllerMark, signal: AbortSignal): Promise<void> {
+    await this.#line.withMarks(signal, (marks) => marks.delete(markKeyOf(mark)));
   }
 
   async activeImages(signal: AbortSignal, only?: ReadonlySet<VmId>): Promise<ReadonlyMap<VmId, readonly string[]>> {

@@ -10,7 +10,7 @@ import type { Host } from "../host/host.ts";
 import { isSlow } from "../host/vm.ts";
 import type { Vm } from "../host/vm.ts";
 import { pace } from "../limits.ts";
-import { Connection, unreachable } from "./connection.ts";
+import { Connection, unreachable, refused } from "./connection.ts";
 import type { Answer, Ask, Caller } from "./connection.ts";
 import type { FaultHooks } from "./faults.ts";
 
@@ -125,6 +125,18 @@ export class ControlLine {
     return await connection.call<T>(ask, (answer) => {
       serve(connection.host, answer, connection);
     });
+  }
+
+  /** Draws no random numbers and has a hook of its own, so that the regular renewals do not change the runs of seeds. */
+  async withMarks<T>(signal: AbortSignal, serve: (marks: Host["marks"]) => T): Promise<T> {
+    const [host, doing, { clock, hooks }] = [this.#host, "store the controller's mark", this.#life];
+    const serves = (): boolean => host?.power === "on" && !host.isCutOff && host.daemon === "up";
+    const delayMs = serves() ? (hooks.markDelayMs?.() ?? 0) + 2 * (host?.latencyMs ?? 0) : pace.questionDeadlineMs;
+    await clock.sleep(delayMs, signal).catch(() => undefined);
+    if (host === undefined || signal.aborted || !serves()) throw unreachable(this.#label, doing, "no answer");
+    if (!host.takesMarks)
+      throw refused(this.#label, doing, "this function is not supported by the connection driver", 3);
+    return serve(host.marks);
   }
 
   /** Returns the VM if its starts or exits take time. Calls about other VMs end too soon to fill a connection. */

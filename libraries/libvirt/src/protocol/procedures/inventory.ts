@@ -75,6 +75,9 @@ export const inventoryProcedures = {
   nwfilterGetXmlDesc: remote(177, struct({ filter: networkFilter, flags: uint }), xmlOnly),
   connectListAllNwfilters: remote(286, listing, struct({ filters: list(networkFilter), ret: uint })),
   connectListAllSecrets: remote(287, listing, struct({ secrets: list(secret), ret: uint })),
+  secretDefineXml: remote(142, xmlAndFlags, struct({ secret })),
+  secretGetXmlDesc: remote(143, struct({ secret, flags: uint }), xmlOnly),
+  secretUndefine: remote(146, struct({ secret }), nothing),
 
   connectListAllNodeDevices: remote(285, listing, struct({ devices: list(nodeDevice), ret: uint })),
   nodeDeviceLookupByName: remote(113, struct({ name: string }), struct({ device: nodeDevice })),

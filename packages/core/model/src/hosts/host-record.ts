@@ -8,6 +8,7 @@ import type { AwayVm } from "../records/maintenance.ts";
 import type { HostStandby } from "../records/standby.ts";
 import type { HostNetwork } from "../records/host-profile.ts";
 import type { VmStarter } from "../vms/vm-starter.ts";
+import type { ControllerMark } from "./controller-mark.ts";
 
 /** The stored state of a host. It is stored as JSON before any action. */
 export interface HostRecord {
@@ -26,6 +27,13 @@ export interface HostRecord {
   readonly witnesses?: HostWitnesses;
   readonly diskPauses?: HostDiskPauses;
   readonly starters?: HostVmStarters;
+  readonly otherMark?: OtherMark;
+}
+
+/** The mark of the controller to which this one leaves the host. Is stored, because the host may fail. */
+export interface OtherMark {
+  readonly host: HostName;
+  readonly mark: ControllerMark;
 }
 
 /** The last boot of a host that the controller has handled. */

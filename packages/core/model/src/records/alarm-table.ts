@@ -69,6 +69,11 @@ export const alarmTable = [
     when: "a read or write of the store has failed in the last 90 s, the store is [damaged](../tasks/recover.md#a-damaged-or-lost-store), or its disk has less than 1 MiB free. Migrations and [failover are at risk](../tasks/recover.md#a-full-disk-on-the-controller)",
   },
   {
+    kind: "other-controller",
+    severity: "critical",
+    when: "a controller with another store [manages the same hosts](../tasks/several-controllers.md#two-installations-on-the-same-hosts), so this one changes nothing by itself",
+  },
+  {
     kind: "controller-overloaded",
     severity: "warning",
     when: "the controller could not work for more than half of the last minute. It then waits longer before it calls a host unreachable",

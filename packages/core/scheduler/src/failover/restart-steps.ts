@@ -19,6 +19,8 @@ import { limits } from "../limits.ts";
 
 export interface RestartStatus extends Moment {
   readonly automation: FailoverAutomation;
+  /** Why this controller may start nothing. Absent or null: it may. */
+  readonly whyPassive?: string | null;
   /**
    * State of the failed host. `off`: proven. `answers`: it answers and does not run the VM. `removed`: it is not in the
    * inventory, so its state cannot be checked.
@@ -136,6 +138,7 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   if (spentHosts(restart).length >= limits.startHosts) return rest(givenUp(restart, at));
   if (status.startsAfter.length > 0) return rest(lost(restart, at, `it starts after ${status.startsAfter.join(", ")}`));
   if (place === null) return rest(lost(restart, at, status.placeWhy));
+  if (typeof status.whyPassive === "string") return rest(lost(restart, at, status.whyPassive));
   const starting = { ...inPhase(restart, "starting", at, status.placeWhy), target: place, notBefore: null };
   // After a crash, the VM's own host has an old definition only once the VM starts elsewhere.
   const oldCopies = place === restart.from ? restart.oldCopies : withHost(restart.oldCopies, restart.from);
@@ -160,6 +163,7 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
     return rest(running({ ...restart, oldCopies: withHost(restart.oldCopies, target) }, runsOn, status));
   // The VM started, and a user saved or destroyed it before a controller saw it run. Do not start it again.
   if (onTarget === "ended" && restart.isStopNew === true) return rest(running(restart, target, status));
+  if (typeof status.whyPassive === "string") return rest(restart);
   // libvirt may still be starting the VM. Repeating the request there is safe: libvirt refuses it if the VM runs.
   if (outcome === "unknown" && !isSlow) return { restart, starts: cannotRun(status.home) && status.startsOn === null };
   const hung = `the start did not finish within ${Math.round(startingForMs / 1_000)} s; check that the host reaches the VM's storage`;

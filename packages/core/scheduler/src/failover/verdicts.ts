@@ -40,9 +40,20 @@ export interface FailoverDryRun {
 interface ClusterFacts extends ProtectionFacts, FailoverDryRun {
   readonly restarts: readonly VmRestart[];
   readonly storeProblem: string | undefined;
+  readonly otherController?: Rival | undefined;
+  /** Hosts that refuse the marks of controllers. */
+  readonly unmarked?: readonly HostName[];
   /** Absent: nothing was found. */
   readonly audit?: VmAudit;
 }
+
+interface Rival {
+  readonly why: string;
+  readonly isProven: boolean;
+}
+
+export const otherControllerVerdict = (other: Rival | undefined): StatusVerdict | undefined =>
+  other && (other.isProven ? badVerdict : notChecked)(`${other.why}, so this controller restarts no VM`);
 
 const isOff = "failover is off, so the VMs of a failed host stay off";
 
@@ -55,6 +66,8 @@ export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
   if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
   if (automation === "off") return offVerdict(isOff);
   if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
+  const ofOther = otherControllerVerdict(facts.otherController);
+  if (ofOther !== undefined) return ofOther;
   const general = whyNeverAutomatic(facts);
   if (general !== null) {
     const wait = `${general}, so VMs may wait until a user confirms that their host is off`;
@@ -103,6 +116,8 @@ export function protectionVerdict(facts: ClusterFacts): StatusVerdict {
     return notChecked(`until the evacuation of ${listText(emptied)} ends, a user must confirm a failure there`);
   if (doubt !== null) return notChecked(doubt);
   if (unread.length > 0) return notChecked(`the disks of ${listText(unread)} have not been read yet`);
+  const { unmarked = [] } = facts;
+  if (unmarked.length > 0) return notChecked(`another controller on ${listText(unmarked)} would not be noticed`);
   return goodVerdict(
     `a failover starts automatically${typeof facts.caveat === "string" ? `; but ${facts.caveat}` : ""}`,
   );

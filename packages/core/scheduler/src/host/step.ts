@@ -35,7 +35,8 @@ export type RecordPart =
   | "addresses"
   | "witnesses"
   | "diskPauses"
-  | "starters";
+  | "starters"
+  | "otherMark";
 
 /** Replaces a part of the record, and the hold that depends on the part. */
 export function withPart<Part extends RecordPart>(

@@ -38,6 +38,7 @@ import type {
   VmDisk,
   VmId,
   VmSummary,
+  ControllerMark,
 } from "@trunkline/model";
 import type {
   DiskCopyOrder,
@@ -130,6 +131,7 @@ import { tuneTransfer } from "./tune-transfer.ts";
 import { watchEvents } from "./watch-events.ts";
 import { sharedLimits } from "@trunkline/ports";
 import { renamedXml } from "./renamed-xml.ts";
+import { removeMark, renewMark } from "./controller-marks.ts";
 
 export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   readonly host: HostName;
@@ -473,6 +475,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async autostartedVms(signal: AbortSignal): Promise<ReadonlySet<VmId>> {
     return await this.#on("list its VMs with autostart", signal, async (line) => await autostartedVms(line, signal));
+  }
+
+  async renewMark(mark: ControllerMark, signal: AbortSignal): Promise<readonly ControllerMark[]> {
+    return await this.#on("store the controller's mark", signal, async (line) => await renewMark(line, mark, signal));
+  }
+
+  async removeMark(mark: ControllerMark, signal: AbortSignal): Promise<void> {
+    await this.#on("remove a controller's mark", signal, async (line) => await removeMark(line, mark, signal));
   }
 
   async activeImages(signal: AbortSignal, only?: ReadonlySet<VmId>): Promise<ReadonlyMap<VmId, readonly string[]>> {

@@ -86,11 +86,11 @@ describe("an acknowledged alarm that was sent", () => {
     ["returns within the hold time", { ...sent, endedAt: at(190) }, {}, false],
     ["only changes its text", sent, { why: "other", since: at(9) }, false],
     ["turns into a warning", { ...sent, alarm: { ...sent.alarm, severity: "critical" } }, {}, false],
-  ] as const)("and %s", (_, before, change, isNews) => {
+  ] as const)("and %s", (_, before, change, isSentAgain) => {
     const records = recordsAfter([before], [{ ...first, ...change }], time(200));
     const notification = notificationFor(mail, records, time(200));
-    expect(notification.raised).toHaveLength(Number(isNews));
-    expect(records[0]?.alarm.acknowledged).toEqual(isNews ? undefined : acknowledged);
+    expect(notification.raised).toHaveLength(Number(isSentAgain));
+    expect(records[0]?.alarm.acknowledged).toEqual(isSentAgain ? undefined : acknowledged);
     const after = records.flatMap((record) => recordAfterSending(record, notification, mail.name) ?? []);
     expect(notificationFor(mail, after, time(300)).raised).toEqual([]);
   });

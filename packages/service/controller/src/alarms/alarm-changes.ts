@@ -23,7 +23,7 @@ export function recordsAfter(
     // The record of an ended alarm stays until every receiver has got the end, which may be never.
     const isBack = record.endedAt !== null && isHeldOut(record.endedAt, time);
     if (isBack) return { alarm, raisedAt: at, endedAt: null, sentTo: record.sentTo, resendTo: record.sentTo };
-    if (isNews(record.alarm, alarm)) return renewed(record, alarm, time);
+    if (isWorseOrAgain(record.alarm, alarm)) return renewed(record, alarm, time);
     const { acknowledged } = record.alarm;
     return { ...record, alarm: acknowledged === undefined ? alarm : { ...alarm, acknowledged }, endedAt: null };
   });
@@ -35,7 +35,7 @@ export function recordsAfter(
 }
 
 /** True if the alarm has got worse, or has happened again. */
-function isNews(before: Alarm, now: Alarm): boolean {
+function isWorseOrAgain(before: Alarm, now: Alarm): boolean {
   const isWorse = before.severity === "warning" && now.severity === "critical";
   const isAgain =
     before.occurrence !== undefined && now.occurrence !== undefined && before.occurrence !== now.occurrence;
@@ -64,7 +64,7 @@ export function alarmEvents(before: readonly AlarmRecord[], after: readonly Alar
   const ended = [...earlier.values()].filter(({ alarm }) => !current.has(alarm.id));
   const raised = [...current.values()].filter(({ alarm }) => {
     const known = earlier.get(alarm.id);
-    return known === undefined || isNews(known.alarm, alarm);
+    return known === undefined || isWorseOrAgain(known.alarm, alarm);
   });
   return [
     ...ended.map(({ alarm, raisedAt }): ClusterEvent => ({ kind: "alarm", change: "ended", alarm, raisedAt })),

@@ -29,7 +29,7 @@ export interface AlarmLoads {
   readonly thresholds: LoadThresholds;
 }
 
-type OwnProblems = Pick<AlarmSources, "storeProblem" | "overload" | "timeline">;
+type OwnProblems = Pick<AlarmSources, "storeProblem" | "overload" | "timeline" | "otherController" | "unmarkedHosts">;
 type History = Pick<AlarmSources, "moves" | "diskMoves" | "updates">;
 
 export class AlarmList {

@@ -38,6 +38,7 @@ import { matrixAlarms } from "./matrix-alarms.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
 import type { Overload } from "../hosts/own-delay.ts";
+import type { OtherController, UnmarkedHost } from "../hosts/host-marks.ts";
 
 const limits = {
   /** Number of load samples for the average: five minutes. */
@@ -70,6 +71,8 @@ export interface AlarmSources {
   readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict" | "unprotected"> &
     Partial<Pick<FailoverStatus, "hosts">>;
   readonly overload?: Overload | undefined;
+  readonly otherController?: OtherController | undefined;
+  readonly unmarkedHosts?: readonly UnmarkedHost[];
   readonly audit?: VmAudit;
   readonly lostAutostarts?: readonly LastSeenVm[];
   readonly secondDefinitions: readonly SecondDefinition[];
@@ -112,6 +115,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   const found: readonly Untitled[] = [
     ...auditAlarms(sources.audit ?? noFindings, ofAudit),
     ...failedStore(sources.storeProblem),
+    ...secondController(sources),
     ...movedVms(sources),
     ...movedDisks(sources),
     ...crashedVms(snapshot),
@@ -173,8 +177,30 @@ function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
   return [{ ...critical("store-failed", machine), title, why, since }];
 }
 
+/** The mark of a controller that has just died raises no alarm, because it ends by itself. */
+function secondController({ otherController: other, unmarkedHosts = [] }: AlarmSources): readonly Untitled[] {
+  const unknown = unmarkedHosts.map(({ host, why }) => ({
+    ...warning("not-known", `controllers of ${host}`),
+    title: `could not check whether another controller manages ${host}`,
+    why: `${why}. Start libvirt's driver for secrets (virtsecretd), and allow Trunkline's login to define secrets`,
+    since: null,
+    host,
+  }));
+  if (other?.isProven !== true) return unknown;
+  const { machine, since } = other;
+  const why = `this controller fences, restarts, balances, powers off and updates nothing. Stop one of the two controllers, or remove the shared hosts from one. This one takes over a minute after the one on ${machine} has stopped`;
+  return [{ ...critical("other-controller", machine), title: other.why, why, since }, ...unknown];
+}
+
 /** Returns alarms about failover that would not work. Skips silent hosts, which have their own alarm. */
-function weakFailover({ failover, snapshot, restarts, audit, timeline }: AlarmSources): readonly Untitled[] {
+function weakFailover({
+  failover,
+  snapshot,
+  restarts,
+  audit,
+  timeline,
+  otherController,
+}: AlarmSources): readonly Untitled[] {
   if (failover === undefined || failover.automation === "off") return [];
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
   const leases = (failover.protection ?? []).flatMap(({ host, leaseProblem: why }) => {
@@ -209,7 +235,7 @@ function weakFailover({ failover, snapshot, restarts, audit, timeline }: AlarmSo
       })),
     ...ofVerdict(capacity, failover.reserve?.verdict),
     // A manual failover is the operator's choice.
-    ...(failover.automation === "automatic" && !isSettling && !isRepeated
+    ...(failover.automation === "automatic" && !isSettling && !isRepeated && otherController === undefined
       ? ofVerdict(protection, failover.verdict)
       : []),
   ];

@@ -28,8 +28,8 @@ export class StoreErrors {
 
   /** Returns the same store, whose errors are noticed. A failed backup is no error of the store. */
   watched(store: Store): Store {
-    const watched = Object.entries(storeWith(store, {})).flatMap(([name, part]: [string, object]) =>
-      typeof part === "function" ? [] : [[name, this.#watchedPart(part)]],
+    const watched = Object.entries(storeWith(store, {})).flatMap(([name, part]: [string, unknown]) =>
+      typeof part === "object" && part !== null ? [[name, this.#watchedPart(part)]] : [],
     );
     return storeWith(store, Object.fromEntries(watched) as Partial<Store>);
   }

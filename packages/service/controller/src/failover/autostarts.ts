@@ -92,7 +92,8 @@ export class Autostarts {
   }
 
   async #poll(signal: AbortSignal): Promise<void> {
-    const { world, config, seen, snapshot } = this.#options;
+    const { world, config, seen, snapshot, marks } = this.#options;
+    if (marks.other !== undefined) return;
     const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
     const isAutomatic = config.automation === "automatic";
     const due = seen.all().filter((vm) => up.has(vm.host) && (isAutomatic || vm.startsWithHost || vm.hostStartsIt));

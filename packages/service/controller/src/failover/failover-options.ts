@@ -9,6 +9,7 @@ import type { MoveEvents } from "../state/move-events.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import type { RestartRules } from "./restart-order.ts";
 import type { WakeFor } from "../state/wake-for.ts";
+import type { HostMarks } from "../hosts/host-marks.ts";
 
 export interface FailoverConfig extends RestartRules {
   readonly automation: FailoverAutomation;
@@ -26,6 +27,7 @@ export interface FailoverOptions {
   readonly intents: CurrentIntents;
   readonly snapshot: () => Snapshot;
   readonly moves: Pick<MoveQueue, "unfinished">;
+  readonly marks: Pick<HostMarks, "whyPassive" | "other" | "unmarked">;
   readonly moveEvents: MoveEvents;
   readonly taskLog: TaskLog;
   readonly log: ServiceLog;

@@ -3,7 +3,14 @@
  * Every step is stored, so that a restarted controller can continue.
  */
 import { setMaxListeners } from "node:events";
-import { failoverReserve, isProvenOff, planVerdict, protectionVerdict, whyConfirmed } from "@trunkline/scheduler";
+import {
+  failoverReserve,
+  isProvenOff,
+  planVerdict,
+  protectionVerdict,
+  whyConfirmed,
+  otherControllerVerdict,
+} from "@trunkline/scheduler";
 import type { ReserveChange } from "@trunkline/scheduler";
 import { isNamed, messageOf } from "@trunkline/model";
 import type {
@@ -140,7 +147,7 @@ export class Failover implements FailoverPlane {
   }
 
   status(): FailoverStatus {
-    const { intents, storeProblem } = this.#options;
+    const { intents, marks, storeProblem } = this.#options;
     const { automation } = this;
     const [snapshot, protection, restarts] = [this.#options.snapshot(), this.#hosts.protection(), this.#vms.open()];
     const dryRun = this.#plans.dryRun();
@@ -158,6 +165,8 @@ export class Failover implements FailoverPlane {
         restarts,
         audit: this.audits.current(),
         storeProblem: storeProblem(),
+        otherController: marks.other,
+        unmarked: marks.unmarked().map(({ host }) => host),
         ...dryRun,
       }),
     };
@@ -178,7 +187,9 @@ export class Failover implements FailoverPlane {
       protection: protection.find((one) => one.host === host),
       confirmation: whyConfirmed(host, { automation, snapshot, protection }),
     };
-    return { ...plan, verdict: planVerdict(plan, automation, snapshot, this.#options.storeProblem()) };
+    const { marks, storeProblem } = this.#options;
+    const verdict = otherControllerVerdict(marks.other) ?? planVerdict(plan, automation, snapshot, storeProblem());
+    return { ...plan, verdict };
   }
 
   get automation(): FailoverAutomation {
@@ -395,7 +406,7 @@ export class Failover implements FailoverPlane {
 
   async #observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents } = this.#options;
-    const automation = intents.automation();
+    const automation = intents.wantedAutomation();
     const takenDownSince = ({ holds = [] }: HostObservation): string | undefined =>
       holds.find(({ by, kind }) => kind === "maintenance" && by !== "network")?.since ??
       (automation.paused ? automation.since : undefined);

@@ -126,7 +126,8 @@ export class HostFailures {
   /** Creates records for silent hosts. Tests the power controls and witnesses of the others. */
   async observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, config, isOffByOrder } = this.#options;
-    this.#outages.observe((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
+    if (this.#options.marks.whyPassive() === null)
+      this.#outages.observe((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
     await this.leases.learn(snapshot(), (host) => intents.failures.get(host) !== undefined, signal);
     if (config.automation === "automatic") this.#witnesses.observe(signal);
     else await this.#witnesses.forget();
@@ -256,8 +257,10 @@ export class HostFailures {
     }
     const answerCount = this.#answerCount(host);
     const { failure, action } = nextFailureStep(before, await this.#observe(before, signal));
-    // The checks take seconds, and the host may have returned in the meantime.
-    if (action !== null && action.kind !== "clear" && (await this.#isAlive(host, signal))) return "again";
+    // The checks take seconds. The host may have returned in the meantime, or another controller may have been found.
+    const isFencing = action !== null && action.kind !== "clear";
+    if (isFencing && (await this.#isAlive(host, signal))) return "again";
+    if (isFencing && this.#options.marks.whyPassive() !== null) return soon;
     if (this.#answerCount(host) !== answerCount || intents.failures.get(host) !== before) return "again";
     if (failure === null) {
       await this.#end(before);
@@ -310,7 +313,8 @@ export class HostFailures {
       controls: world.power(host),
       ...life,
       lease,
-      against: this.#against(host, failure.vms.filter((vm) => this.#mayRun(vm)).length),
+      against:
+        this.#against(host, failure.vms.filter((vm) => this.#mayRun(vm)).length) ?? this.#options.marks.whyPassive(),
       refusal: this.#given.get(host) ?? null,
       waiting: restarts.waitingOf(host),
       oldCopies: restarts.oldCopies.on(host).length,

@@ -14,7 +14,10 @@ import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { isLeftByMove } from "./stops.ts";
 import { isMoving, isRunning, runningOn, stateOn } from "./vm-whereabouts.ts";
 
-export interface OldCopiesOptions extends Pick<FailoverOptions, "world" | "snapshot" | "moves" | "intents" | "log"> {
+export interface OldCopiesOptions extends Pick<
+  FailoverOptions,
+  "world" | "snapshot" | "moves" | "intents" | "marks" | "log"
+> {
   readonly seen: LastSeenTracker;
 }
 
@@ -32,6 +35,7 @@ export class OldCopies {
   }
 
   async clear(host: HostName, signal: AbortSignal): Promise<void> {
+    if (this.#options.marks.whyPassive() !== null) return;
     for (const restart of this.on(host))
       try {
         await this.#clearOne(host, restart, signal);

@@ -105,7 +105,13 @@ export async function startElsewhere(
     const defined = await hypervisor.storedDefinition(vm, signal);
     if (defined === undefined) return refused(`${target} no longer has the VM`);
     const writer = await guard.writerOn(target, defined.description, signal);
-    await guard.allow(writer, async () => await hypervisor.start(vm, signal), signal);
+    const start = async (): Promise<void> => {
+      // The checks take seconds, in which another controller may have been found.
+      const whyPassive = options.marks.whyPassive();
+      if (whyPassive !== null) throw new TrunklineError("vm.no-place", whyPassive);
+      await hypervisor.start(vm, signal);
+    };
+    await guard.allow(writer, start, signal);
     return refused("the VM stopped immediately after its start");
   } catch (error) {
     if (!(error instanceof TrunklineError) || (error.code !== "host.failed" && error.code !== "vm.no-place"))

@@ -194,7 +194,8 @@ export class VmRestarts {
       for (const restart of ordered) {
         const place = this.#withDisks(restart, places.get(restart.vm) ?? this.#noPlace(restart.vm), signal);
         try {
-          if (place.wakes !== undefined) await this.#options.wakeFor([place.wakes], restart.name);
+          if (place.wakes !== undefined && this.#options.marks.other === undefined)
+            await this.#options.wakeFor([place.wakes], restart.name);
           await this.#step(restart, { place, turn }, needs.get(restart) ?? [], signal);
         } catch (error) {
           // An error of one VM must not delay the others.
@@ -292,6 +293,7 @@ export class VmRestarts {
     return {
       ...momentOf(world.clock),
       automation: config.automation,
+      whyPassive: this.#options.marks.whyPassive(),
       home: isOff(from)
         ? "off"
         : isHome && !isRunning(home)

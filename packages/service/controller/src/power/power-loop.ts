@@ -51,6 +51,8 @@ const limits = {
 } as const;
 
 export interface PowerLoopOptions {
+  /** Why this controller must leave the hosts to another one. null: it need not. */
+  readonly whyPassive: () => string | null;
   readonly world: InformedWorld;
   readonly store: Store;
   readonly intents: CurrentIntents;
@@ -126,7 +128,8 @@ export class PowerLoop {
 
   /** Returns the reason why this host must stay awake, or null. */
   async against(host: HostName): Promise<string | null> {
-    return this.#options.isKeptOn(host) ? "hosts are being updated" : whyNotWithout(await this.#input(), host);
+    if (this.#options.isKeptOn(host)) return "hosts are being updated";
+    return whyNotWithout(await this.#input(), host) ?? this.#options.whyPassive();
   }
 
   async preview(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview> {

@@ -45,6 +45,7 @@ function start(enforceCpu: boolean) {
       },
     }) as unknown as Hypervisor;
   const enforcer = new CpuEnforcer({
+    whyPassive: () => null,
     world: { clock, hypervisor },
     snapshot: () => state,
     pools: () => state.pools,

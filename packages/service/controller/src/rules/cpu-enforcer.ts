@@ -21,6 +21,8 @@ export interface PoolSettings {
 }
 
 export interface CpuEnforcerOptions {
+  /** Why this controller must leave the hosts to another one. null: it need not. */
+  readonly whyPassive: () => string | null;
   readonly world: Pick<World, "hypervisor" | "clock">;
   readonly snapshot: () => Pick<Snapshot, "vms">;
   readonly pools: () => readonly ResourcePool[];
@@ -58,7 +60,10 @@ export class CpuEnforcer {
     const { world, settings, log } = this.#options;
     if (settings === undefined) return;
     const onError = (error: unknown): void => log.warn(`could not apply the CPU limits of pools: ${messageOf(error)}`);
-    void repeat(async () => await this.#round(signal), {
+    const poll = async (): Promise<void> => {
+      if (this.#options.whyPassive() === null) await this.#round(signal);
+    };
+    void repeat(poll, {
       clock: world.clock,
       signal,
       pauseMs: limits.roundMs,

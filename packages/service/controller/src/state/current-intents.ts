@@ -20,6 +20,7 @@ import type {
   Rule,
   VmId,
   VmRestart,
+  OtherMark,
 } from "@trunkline/model";
 import type { Intents } from "@trunkline/ports";
 import { HostRecords } from "./host-records.ts";
@@ -44,8 +45,10 @@ export class CurrentIntents implements OperatorIntents {
   readonly witnesses: HostParts<HostWitnesses>;
   readonly diskPauses: HostParts<HostDiskPauses>;
   readonly starters: HostParts<HostVmStarters>;
+  readonly otherMarks: HostParts<OtherMark>;
   readonly #store: Intents;
   #automation: Automation = { paused: false };
+  #yielded: Automation | undefined;
 
   constructor(options: HostRecordsOptions) {
     const { store } = options;
@@ -81,6 +84,7 @@ export class CurrentIntents implements OperatorIntents {
     this.witnesses = this.hosts.parts("witnesses");
     this.diskPauses = this.hosts.parts("diskPauses");
     this.starters = this.hosts.parts("starters");
+    this.otherMarks = this.hosts.parts("otherMark");
   }
 
   async load(): Promise<void> {
@@ -88,8 +92,19 @@ export class CurrentIntents implements OperatorIntents {
     for (const records of [this.rules, this.pools, this.restarts, this.hosts]) await records.load();
   }
 
+  /** Is also paused while another controller manages the hosts. */
   automation(): Automation {
+    return this.#yielded ?? this.#automation;
+  }
+
+  /** Returns what the operators have set. */
+  wantedAutomation(): Automation {
     return this.#automation;
+  }
+
+  /** @param other undefined: no other controller manages the hosts. Not stored, because the hosts show it. */
+  yieldTo(other: { readonly why: string; readonly since: string } | undefined): void {
+    this.#yielded = other && { paused: true, since: other.since, by: "Trunkline", reason: other.why };
   }
 
   async putAutomation(automation: Automation): Promise<void> {

@@ -94,6 +94,8 @@ const limits = {
 } as const;
 
 export interface UpdateControllerOptions {
+  /** Why this controller must leave the hosts to another one. null: it need not. */
+  readonly whyPassive: () => string | null;
   readonly world: InformedWorld;
   readonly store: Store;
   readonly intents: CurrentIntents;
@@ -372,6 +374,8 @@ export class UpdateController implements UpdatePlane {
     const steps = await Promise.all(
       current.map(async (host) => nextHostUpdateStep(host, await this.#observe(run, host, signal), run, settings)),
     );
+    const wouldAct = steps.some(({ action }) => action !== null);
+    if (wouldAct && this.#options.whyPassive() !== null) return { next: run, act: () => later };
     const failed = steps.find(({ host }) => host.phase === "failed");
     // The failure is stored first, so that no other host begins its installation in the same step.
     if (failed !== undefined) return { next: withHost(run, failed.host), act: () => "again" };

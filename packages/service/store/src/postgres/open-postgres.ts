@@ -2,6 +2,7 @@
  * Opens a store in a PostgreSQL database that several controllers share. Opening for writing upgrades the schema and
  * takes the lease. Opening for reading changes nothing.
  */
+import { hash } from "node:crypto";
 import { sql } from "kysely";
 import type { ClientConfig } from "pg";
 import { Seals } from "@trunkline/config";
@@ -24,6 +25,7 @@ import type { HostReachCount } from "./reach.ts";
 import { migrate, refuseOlder } from "./schema.ts";
 import { storeLimits } from "../limits.ts";
 import { postgresLimits } from "./limits.ts";
+import type { StoreSelf } from "../sql/sql-store.ts";
 
 const limits = {
   eventPollMs: 250,
@@ -59,8 +61,9 @@ export async function openPostgres(options: PostgresOptions): Promise<PostgresSt
   const connections = await openConnections(address);
   try {
     await prepare(connections, readOnly);
+    const identity = await identityOf(connections);
     const lease = readOnly ? undefined : await Lease.take(connections.lease, clock);
-    const store = new OpenedStore(connections, clock, lease, seals ?? new Seals(), keptEvents);
+    const store = new OpenedStore(connections, clock, lease, { identity, seals: seals ?? new Seals() }, keptEvents);
     if (!readOnly) await store.access.write(mergeOldTables);
     if (!readOnly && seals !== undefined && (await store.access.all(tableNamed(markerTable))).length > 0)
       await sealOldSecrets(store, async () => await eraseOldRows(connections));
@@ -89,6 +92,16 @@ const eraseOldRows = async ({ readers }: Connections): Promise<boolean> =>
     () => false,
   );
 
+/** The standbys of a server have its system identifier, and a dump that is restored on another server does not. */
+async function identityOf({ readers }: Connections): Promise<string> {
+  const place = "current_database() || ' ' || current_schema()";
+  const { rows } = await readers
+    .query<{ readonly place: string }>(`select system_identifier || ' ' || ${place} as place from pg_control_system()`)
+    // Some hosted servers forbid this function. Two equal identities are still found, but only after two renewals.
+    .catch(async () => await readers.query<{ readonly place: string }>(`select ${place} as place`));
+  return hash("sha256", rows[0]?.place ?? "");
+}
+
 async function prepare({ writer }: Connections, readOnly: boolean): Promise<void> {
   const client = await writer.connect();
   try {
@@ -110,10 +123,10 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
     connections: Connections,
     clock: Clock,
     lease: Lease | undefined,
-    seals: Seals,
+    own: StoreSelf,
     keptEvents: number | undefined,
   ) {
-    super(new PostgresAccess(connections, clock, lease), seals, keptEvents);
+    super(new PostgresAccess(connections, clock, lease), own, keptEvents);
     this.#connections = connections;
     this.#clock = clock;
     this.#lease = lease;

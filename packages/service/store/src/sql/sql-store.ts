@@ -14,8 +14,15 @@ import { SqlLoadHistory } from "./load-history.ts";
 import { sharedLimits } from "@trunkline/ports";
 import { SqlTasks } from "./tasks.ts";
 
+/** The parts of a store that are not in its tables. */
+export interface StoreSelf {
+  readonly identity: string;
+  readonly seals: Seals;
+}
+
 export abstract class SqlStore<Kind extends Access> {
   readonly access: Kind;
+  readonly identity: string;
   readonly seals: Seals;
   readonly events: SqlEventLog;
   readonly journal: SqlJournal;
@@ -28,8 +35,9 @@ export abstract class SqlStore<Kind extends Access> {
   readonly disks: SqlDiskRecords;
   readonly tasks: SqlTasks;
 
-  constructor(access: Kind, seals: Seals, keptEvents: number = sharedLimits.storedEvents) {
+  constructor(access: Kind, { identity, seals }: StoreSelf, keptEvents: number = sharedLimits.storedEvents) {
     this.access = access;
+    this.identity = identity;
     this.seals = seals;
     this.events = new SqlEventLog(access, keptEvents);
     this.journal = new SqlJournal(access, this.events, async () => await this.close());

@@ -24,6 +24,8 @@ import { announce, refuseHeld, releaseLease, takeLease } from "./lease.ts";
 import type { LastHolder } from "./lease.ts";
 import { inspectFile, isNewest, migrate } from "./schema.ts";
 import { reserveSpace } from "./reserve-space.ts";
+import { identityOf } from "./identity.ts";
+import type { StoreSelf } from "../sql/sql-store.ts";
 
 export interface StoreOptions {
   /** File path, or ":memory:" for a temporary database. */
@@ -49,7 +51,8 @@ export async function openStore(options: StoreOptions): Promise<OpenStore> {
   const database = readOnly ? openToRead(options.path) : openToWrite(options.path);
   try {
     const seals = new Seals(options.path === inMemory ? undefined : keyFileIn(dirname(options.path)));
-    const store = new SqliteStore(database, new Connection(database), { ...options, readOnly, seals }, false);
+    const identity = identityOf(options.path);
+    const store = new SqliteStore(database, new Connection(database), { ...options, readOnly, seals, identity }, false);
     const isUnsealed =
       !readOnly && database.prepare("select 1 from sqlite_schema where name = ?").all(markerTable).length > 0;
     if (isUnsealed) await sealOldSecrets(store, async () => options.path === inMemory || eraseOldPages(database));
@@ -73,7 +76,7 @@ function eraseOldPages(database: DatabaseSync): boolean {
   }
 }
 
-type SealedOptions = StoreOptions & { readonly seals: Seals };
+type SealedOptions = StoreOptions & StoreSelf;
 
 class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
   readonly lastHolder: LastHolder | null;
@@ -83,7 +86,7 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
 
   constructor(database: DatabaseSync, connection: Connection, options: SealedOptions, isSuccessor: boolean) {
     const { clock, path, readOnly = false } = options;
-    super(new SqliteAccess(connection, steadyClock(clock), readOnly), options.seals, options.keptEvents);
+    super(new SqliteAccess(connection, steadyClock(clock), readOnly), options, options.keptEvents);
     this.#database = database;
     this.#connection = connection;
     this.#options = options;
