@@ -71,6 +71,7 @@ export * from "./vms/vm-needs.ts";
 export * from "./vms/vm-references.ts";
 export type * from "./vms/vm-snapshot.ts";
 export type * from "./vms/vm-starter.ts";
+export * from "./vms/pauses.ts";
 export * from "./vms/vm.ts";
 export type * from "./traffic-history.ts";
 export * from "./text/traffic-text.ts";

@@ -72,6 +72,7 @@ export * from "./power/settings.ts";
 export * from "./power/steps.ts";
 export * from "./rates/link-yield.ts";
 export * from "./rates/share-rates.ts";
+export { awayFromController } from "./rules/away-from-controller.ts";
 export { isolatedPortsOf, privateNetworkRule } from "./rules/private-network.ts";
 export { RuleIndex, placementRule } from "./rules/rule-index.ts";
 export { ruleText } from "./rules/rule-text.ts";

@@ -213,6 +213,10 @@ export class Service implements ControlPlane {
       memoryOvercommit: () => policy.memoryOvercommit ?? 1,
       stoppedVmsOf: (host) => intents.standbys.get(host)?.stoppedVms ?? [],
       evacuatedFrom: (host) => intents.evacuations.get(host)?.vms.map(({ vm }) => vm) ?? [],
+      awayFromController: () => {
+        const { automation, firstVms } = options.failover ?? restartsNothing;
+        return automation === "off" || options.hasSharedStore === true ? [] : firstVms;
+      },
       readFabric: async () => await this.fabric.withRoutes(),
     });
     const cluster = new ClusterView({ facts, hosts, managed, clock: world.clock, isReadOnly });

@@ -3,6 +3,7 @@
  * these starts and stops as violations. Actions on a VM that does not run on the given host do nothing.
  */
 import { vmId } from "@trunkline/model";
+import type { PowerReason } from "@trunkline/model";
 import type { Copy, Ending, Host } from "../host/host.ts";
 import type { PowerSupply } from "../host/power-supply.ts";
 import { folderOf } from "../host/storage.ts";
@@ -65,6 +66,13 @@ export class Outsider {
   killQemu(vm: string, host: string, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): void {
     const stateReason = signal === "SIGTERM" ? "shutdown" : "crashed";
     this.#end(vm, host, `ended by ${signal}`, { reason: "crashed", stateReason });
+  }
+
+  /** Pauses a guest as QEMU or libvirt do by themselves. */
+  halt(vm: string, hostName: string, reason: PowerReason): void {
+    const host = this.#cluster.host(hostName);
+    const copy = host.copies.get(this.#cluster.vm(vm).id);
+    if (copy !== undefined) host.pause(copy, reason);
   }
 
   shutDownGuest(vm: string, host: string): void {

@@ -5,6 +5,7 @@
 import type {
   JobKind,
   PowerReason,
+  PowerState,
   DomainState,
   TransferFigures,
   Version,
@@ -41,6 +42,10 @@ export interface Definition {
   readonly vm: Vm;
   readonly disks: DiskRefs;
 }
+
+/** libvirt calls a guest crashed that has panicked and keeps its memory. */
+export const reportedPower = (copy: Copy | undefined): PowerState =>
+  copy?.reason === "panicked" ? "crashed" : (copy?.power ?? "shutoff");
 
 export interface Copy {
   readonly vm: Vm;
@@ -162,7 +167,7 @@ export class Host {
 
   domainState(vm: VmId): DomainState {
     const copy = this.copies.get(vm);
-    if (copy !== undefined) return { kind: "present", power: copy.power, reason: copy.reason, job: copy.job };
+    if (copy !== undefined) return { kind: "present", power: reportedPower(copy), reason: copy.reason, job: copy.job };
     if (this.definitions.has(vm))
       return { kind: "present", power: "shutoff", reason: this.stopReasonOf(vm), job: "none" };
     return { kind: "absent" };

@@ -1,3 +1,4 @@
+import { reportedPower } from "../host/host.ts";
 import type { DiskBacking, HostFacts, HostName, VmDescription, VmId, VmSummary } from "@trunkline/model";
 import type { EmulatorOffer, VmImages, VmSurvey } from "@trunkline/ports";
 import { noDescriptions } from "../host/descriptions.ts";
@@ -17,7 +18,7 @@ function summaryOf(vm: Vm, host: Host, label: HostName): VmSummary {
     name: vm.name,
     host: label,
     manager: vm.manager,
-    power: copy?.power ?? "shutoff",
+    power: reportedPower(copy),
     reason: copy?.reason ?? host.stopReasonOf(vm.id),
     memoryMiB: vm.memoryMiB,
     macs: vm.nics.map((nic) => nic.mac),

@@ -25,7 +25,14 @@ import { nicsAttachable, withConnectedNics } from "./network/nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
 import { peerUriOpens } from "./peer-uri.ts";
-import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
+import {
+  definitionLocation,
+  identityCollisions,
+  noOtherJob,
+  targetReachable,
+  vmLocation,
+  pausedByFault,
+} from "./placement.ts";
 import { selinuxChecks } from "./storage/selinux.ts";
 import { sharedFoldersOnTarget } from "./storage/shared-folders.ts";
 import { snapshotsTravel } from "./storage/snapshots.ts";
@@ -125,6 +132,7 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
 
 const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   ...controllerVm(facts),
+  ...pausedByFault(facts),
   ...peerUriOpens(facts),
   noOtherJob(facts),
   ...snapshotsTravel(facts),

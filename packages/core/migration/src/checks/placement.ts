@@ -1,5 +1,5 @@
-import { commandLine, isOlder, versionText } from "@trunkline/model";
-import type { CheckResult, PowerReason, VmSummary } from "@trunkline/model";
+import { pausedText, pauseKindOf, commandLine, isOlder, versionText } from "@trunkline/model";
+import type { CheckResult, VmSummary } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import type { Known } from "./known.ts";
 
@@ -39,7 +39,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       message: `the guest of ${vm.name} sleeps (suspend to memory), so its memory is on ${source} but cannot be migrated`,
       fix: `wake the guest, then try again: ${commandLine`trunkline vm resume ${vm.name}`}`,
     };
-  const isIdle = sourceState.power === "paused" && !pausesOfJobs.has(sourceState.reason);
+  const isIdle = sourceState.power === "paused" && pauseKindOf(sourceState) !== "in-transit";
   if (sourceState.power !== "running" && !isIdle)
     return {
       rule,
@@ -71,8 +71,19 @@ export function vmLocation(facts: MoveFacts): CheckResult {
   return { rule, severity: "pass", subject, message };
 }
 
-/** Pauses that end by themselves, or that a broken migration has left. */
-const pausesOfJobs: ReadonlySet<PowerReason> = new Set(["migration", "postcopy", "postcopy-failed", "starting-up"]);
+/** The target calls every pause requested, so the migration hides the fault. */
+export function pausedByFault({ vm, target, sourceState }: MoveFacts): readonly CheckResult[] {
+  if (sourceState.kind !== "present" || pauseKindOf(sourceState) !== "fault") return [];
+  return [
+    {
+      rule: "guest-paused",
+      severity: "warn",
+      subject: vm.name,
+      message: `${vm.name} is ${pausedText(sourceState.reason)}, and nobody asked for it. On ${target}, it stays paused without an alarm`,
+      fix: "repair the guest first, as its alarm says: trunkline alarm list",
+    },
+  ];
+}
 
 /** For a VM that is off. A definition on the target may belong to a newer or an older state of its disks. */
 export function definitionLocation({ vm, source, target, sourceState, targetState }: MoveFacts): CheckResult {

@@ -22,6 +22,12 @@ export const generalTables = {
       ),
       warn("the VM is paused because a disk reported an error", "`virsh domblkerror`"),
     ],
+    "guest-paused": [
+      warn(
+        "nobody asked for the pause of the guest, and its alarm `vm-paused` would end on the target. Only a person can migrate it",
+        "resume or restart the guest",
+      ),
+    ],
     "target-reachable": [
       block("libvirt on the target does not answer", "`virsh -c URI list`"),
       block(

@@ -118,6 +118,7 @@ const rules = {
   "guest-vlan": { ...network, block: "held" },
   "host-bound-network": { ...network, risk: "warn" },
   "host-can-suspend": other,
+  "guest-paused": { ...other, applies: "live", cause: "vm", needsPerson: ["warn"] },
   "host-device": { ...other, needsPerson: ["warn"], applies: "running", cause: "vm", stopsQemu: true },
   // QEMU does not start without the file.
   "host-file": { ...data, unknown: "passes", needsPerson: ["warn"] },

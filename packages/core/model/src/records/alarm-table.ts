@@ -29,6 +29,11 @@ export const alarmTable = [
     when: "the QEMU of a VM [was killed](../tasks/recover.md#a-vm-has-crashed-or-is-down), or its guest has crashed. A warning for an hour after the crash if the VM runs again",
   },
   {
+    kind: "vm-paused",
+    severity: "critical",
+    when: "a VM is paused although nobody asked for it: by its watchdog, after a failed call of libvirt, or by an error of QEMU",
+  },
+  {
     kind: "vm-down",
     severity: "critical",
     when: "a VM has [stopped](../tasks/recover.md#a-vm-has-crashed-or-is-down) with its host or for an unknown reason, or a broken migration has left it paused",
@@ -51,7 +56,7 @@ export const alarmTable = [
   {
     kind: "vm-unprotected",
     severity: "warning",
-    when: "failover is automatic, but a running VM [would not restart](../tasks/set-up-failover.md#check-which-vms-would-restart)",
+    when: "failover is automatic, but a running VM [would not restart](../tasks/set-up-failover.md#check-which-vms-would-restart). One alarm covers all VMs of the controller's own host",
   },
   {
     kind: "autostart-lost",

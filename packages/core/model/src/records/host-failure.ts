@@ -134,7 +134,13 @@ const failoverReserve = z.object({
 });
 export interface FailoverReserve extends RecordOf<typeof failoverReserve> {}
 
-const unprotectedVm = z.object({ vm: vmIdText, name: z.string(), host: hostNameText, why: z.string() });
+const unprotectedVm = z.object({
+  vm: vmIdText,
+  name: z.string(),
+  host: hostNameText,
+  why: z.string(),
+  failsWithController: z.boolean().optional().describe("The only controller would fail with the host. Absent: no."),
+});
 export interface UnprotectedVm extends RecordOf<typeof unprotectedVm> {}
 
 export const failoverStatusSchema = record("FailoverStatus", {

@@ -23,6 +23,15 @@ const powerReason = z.enum([
   "io-error",
   "starting-up",
   "sleeping",
+  // libvirt saves or dumps the memory, or takes a snapshot.
+  "job",
+  // The guest has shut down, and QEMU ends next.
+  "stopping",
+  "watchdog",
+  // The guest panicked, and libvirt keeps its memory. The power state is `crashed`, or `paused` after a reset.
+  "panicked",
+  // A call that had paused the guest could not resume it.
+  "api-error",
   // The following reasons, except `other`, occur only with the power state `shutoff`.
   // The guest turned itself off. In a state, but not in an event, this may also be a SIGTERM to QEMU.
   "shutdown",

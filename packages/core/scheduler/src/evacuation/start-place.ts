@@ -32,7 +32,7 @@ export interface StartQuestion {
 export type StartAnswer =
   | { readonly kind: "start"; readonly plan: StartPlan }
   | { readonly kind: "ask"; readonly host: HostName }
-  | { readonly kind: "runs"; readonly host: HostName; readonly name: string; readonly sleeps?: true }
+  | ({ readonly kind: "runs" } & Pick<VmObservation, "host" | "name" | "power" | "reason">)
   | { readonly kind: "doubt"; readonly name: string; readonly hosts: readonly HostName[] }
   | { readonly kind: "wake"; readonly host: HostName; readonly name: string }
   | { readonly kind: "unknown" }
@@ -126,7 +126,7 @@ function runningCopy(
 ): RunningCopy | undefined {
   const running = copies.find((copy) => holdsMemory(copy) && !copy.isLastSeen);
   if (running !== undefined)
-    return { kind: "runs", host: running.host, name, ...(running.reason === "sleeping" ? { sleeps: true } : {}) };
+    return { kind: "runs", host: running.host, name, power: running.power, reason: running.reason };
   const hosts = hostsInDoubt(question, copies);
   return hosts.length > 0 ? { kind: "doubt", name, hosts } : undefined;
 }

@@ -124,11 +124,11 @@ function placed(input: FailoverInput): Placement {
   return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks, isUnlikely });
 }
 
-/** A VM that is still arriving would go on running on its source. A crashed VM is not restarted. */
+/** A VM that is still arriving would go on running on its source. */
 function vmsOfFailedHost({ host, snapshot, arrivals }: FailoverInput): readonly VmObservation[] {
   const arriving = new Set(arrivals.flatMap(({ vm, target }) => (target === host ? [vm] : [])));
   return snapshot.vms.filter(
-    (vm) => vm.host === host && (vm.power === "running" || (vm.power === "paused" && !arriving.has(vm.id))),
+    (vm) => vm.host === host && holdsMemory(vm) && (vm.power === "running" || !arriving.has(vm.id)),
   );
 }
 

@@ -1,22 +1,13 @@
 /** The rule for VMs that share a network which ends at their host, or whose ports are isolated from each other. Nobody stores or lists it. Pure. */
 import type { HostName, Rule, VmObservation } from "@trunkline/model";
+import { implicitRule, isImplicit } from "./implicit-rule.ts";
 
 const creator = "a private network";
 
-export const privateNetworkRule = (host: HostName, bridge: string, vms: readonly VmObservation[]): Rule => ({
-  // This name is unique, because names of configured rules have no blanks.
-  name: `${bridge} of ${host}`,
-  kind: "together",
-  level: "must",
-  vms: vms.map(({ id, name }) => ({ id, name })),
-  hosts: [],
-  isEnabled: true,
-  // Older rules take precedence, so every rule of a person overrides this one.
-  createdAt: "9999-01-01T00:00:00.000Z",
-  createdBy: creator,
-});
+export const privateNetworkRule = (host: HostName, bridge: string, vms: readonly VmObservation[]): Rule =>
+  implicitRule({ name: `${bridge} of ${host}`, kind: "together", level: "must" }, creator, vms);
 
-export const isOfPrivateNetwork = ({ name, createdBy }: Rule): boolean => createdBy === creator && name.includes(" ");
+export const isOfPrivateNetwork = (rule: Rule): boolean => isImplicit(rule, creator);
 
 const isolated = "the isolated ports on ";
 

@@ -13,6 +13,7 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
+import { isAwayFromController } from "./away-from-controller.ts";
 import { isOfPrivateNetwork } from "./private-network.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { effectsOf } from "./conflicts.ts";
@@ -225,6 +226,7 @@ const isOfVmsOnly = ({ kind }: Rule): boolean => kind === "together" || kind ===
 
 function fixOf(rule: Rule): string {
   if (isOfPrivateNetwork(rule)) return "migrate these VMs to one host together, or each by hand to separate them";
+  if (isAwayFromController(rule)) return "choose another host, or add a second controller";
   if (rule.manager !== undefined) return `change the rule in ${rule.createdBy}`;
   return `${commandLine`trunkline rule disable ${rule.name}`}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`;
 }

@@ -1,5 +1,6 @@
 import { ruleMembers } from "@trunkline/model";
 import type { BalanceAutomation, HostName, Rule, RuleKind, RuleVm, VmId } from "@trunkline/model";
+import { isAwayFromController } from "./away-from-controller.ts";
 import { isOfPrivateNetwork, whyTogether } from "./private-network.ts";
 import { limits } from "../limits.ts";
 import { placesOf } from "./domains.ts";
@@ -79,6 +80,8 @@ export function breakingText(rule: Rule, vm: RuleVm, target: HostName, { hostOf,
   });
   if (rule.per === "domain")
     return `${prefix} not share a fault domain with ${listed(placed)}, which may fail with ${target}`;
+  if (isAwayFromController(rule))
+    return `${vm.name} should not share ${target} with ${listed(placed)}, because no VM restarts when the controller's host fails`;
   if (kind === "apart") return `${prefix} not share a host with ${listed(placed)} (on ${target})`;
   if (isOfPrivateNetwork(rule))
     return `${vm.name} needs the same host as ${listed(placed)}, because ${whyTogether(rule)}`;

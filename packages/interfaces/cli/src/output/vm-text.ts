@@ -1,5 +1,5 @@
 /** VMs with the labels of the web pages. */
-import { countText, managedFacts, placementText, storageLockOf, tableLines } from "@trunkline/model";
+import { countText, managedFacts, pausedText, placementText, storageLockOf, tableLines } from "@trunkline/model";
 import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement, HostObservation } from "@trunkline/model";
 import { ago, factLines, localTime, memory, percent, rate, size, unknown } from "./units.ts";
 import { paragraphs } from "./lines.ts";
@@ -17,7 +17,7 @@ function stateText({ power, reason, isLastSeen }: VmObservation): string {
   if (isLastSeen) return `${powerTexts[power]} (last known)`;
   // libvirt reports a VM as paused while it arrives on a host.
   if (power === "paused" && (reason === "migration" || reason === "postcopy")) return "migrating";
-  return power === "paused" && reason === "io-error" ? "paused after a disk error" : powerTexts[power];
+  return power === "paused" ? pausedText(reason) : powerTexts[power];
 }
 
 /** CPU use is the difference between two readings, and a command without a controller makes only one. */

@@ -1,3 +1,4 @@
+import { pauseKindOf } from "@trunkline/model";
 import type { PowerReason, PowerState, VmObservation } from "@trunkline/model";
 import { powerTexts } from "../show/power-text.ts";
 import { StateLabel } from "./state-label.tsx";
@@ -14,12 +15,14 @@ const passingPauses: Partial<Record<PowerReason, string>> = {
   postcopy: "Migrating",
   "starting-up": "Starting",
   sleeping: "Sleeping",
+  stopping: "Stopping",
 };
 
-export function PowerLabel({ vm: { power, reason, isLastSeen } }: { readonly vm: VmObservation }) {
+export function PowerLabel({ vm: { power, reason, isLastSeen, allows } }: { readonly vm: VmObservation }) {
   const passing = power === "paused" && !isLastSeen ? passingPauses[reason] : undefined;
   if (passing !== undefined) return <StateLabel title={reason}>{passing}</StateLabel>;
-  const status = isLastSeen ? undefined : statuses[power];
+  const isFault = pauseKindOf({ power, reason }) === "fault" && allows === undefined;
+  const status = isLastSeen ? undefined : isFault ? "danger" : statuses[power];
   return (
     <StateLabel title={reason} status={status}>
       {isLastSeen ? `${powerTexts[power]} (last known)` : powerTexts[power]}

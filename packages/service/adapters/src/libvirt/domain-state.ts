@@ -16,9 +16,15 @@ const powers: Readonly<Record<keyof typeof domainState, PowerState>> = {
   pmsuspended: "paused",
 };
 
-const powersByNumber: ReadonlyMap<number | undefined, PowerState> = new Map(
-  Object.entries(powers).map(([name, power]) => [new Map(Object.entries(domainState)).get(name), power]),
-);
+/** Returns a lookup by libvirt's number. The type makes sure that each name has a decision. */
+function byNumber<Name extends string, Value>(
+  numbers: Readonly<Record<Name, number>>,
+  values: Readonly<Record<NoInfer<Name>, Value>>,
+): ReadonlyMap<number, Value> {
+  return new Map(Object.entries<number>(numbers).map(([name, number]) => [number, values[name as Name]]));
+}
+
+const powersByNumber = byNumber(domainState, powers);
 
 export const powerOf = (state: number): PowerState => powersByNumber.get(state) ?? "other";
 
@@ -26,6 +32,7 @@ export function reasonOf(state: number, reason: number): PowerReason {
   if (state === domainState.running) return runningReasons.get(reason) ?? "other";
   if (state === domainState.paused) return pausedReasons.get(reason) ?? "other";
   if (state === domainState.shutoff) return shutoffReasons.get(reason) ?? "other";
+  if (state === domainState.crashed) return "panicked";
   return state === domainState.pmsuspended ? "sleeping" : "other";
 }
 
@@ -35,31 +42,50 @@ export function jobOf(type: number, operation: number | undefined): JobKind {
   return operation === jobOperation.migrationIn ? "migration-in" : "other";
 }
 
-const runningReasons: ReadonlyMap<number, PowerReason> = new Map([
-  [runningReason.booted, "booted"],
-  [runningReason.migrated, "migrated"],
-  [runningReason.unpaused, "unpaused"],
-  [runningReason.migrationCanceled, "migration-canceled"],
-  [runningReason.postCopy, "postcopy"],
-  [runningReason.postCopyFailed, "postcopy-failed"],
-]);
+/** `other`: the guest runs, and its past changes nothing. */
+const runningReasons = byNumber<keyof typeof runningReason, PowerReason>(runningReason, {
+  unknown: "other",
+  booted: "booted",
+  migrated: "migrated",
+  restored: "other",
+  fromSnapshot: "other",
+  unpaused: "unpaused",
+  migrationCanceled: "migration-canceled",
+  saveCanceled: "other",
+  wakeup: "other",
+  // The guest has resumed after a crash.
+  crashed: "other",
+  postCopy: "postcopy",
+  postCopyFailed: "postcopy-failed",
+});
 
-const shutoffReasons: ReadonlyMap<number, PowerReason> = new Map([
-  [shutoffReason.shutdown, "shutdown"],
-  [shutoffReason.destroyed, "destroyed"],
-  [shutoffReason.fromSnapshot, "destroyed"],
-  [shutoffReason.crashed, "crashed"],
-  [shutoffReason.saved, "saved"],
-  [shutoffReason.failed, "failed"],
-  [shutoffReason.daemon, "failed"],
-  [shutoffReason.migrated, "migrated-away"],
-]);
+const shutoffReasons = byNumber<keyof typeof shutoffReason, PowerReason>(shutoffReason, {
+  unknown: "other",
+  shutdown: "shutdown",
+  destroyed: "destroyed",
+  crashed: "crashed",
+  migrated: "migrated-away",
+  saved: "saved",
+  failed: "failed",
+  fromSnapshot: "destroyed",
+  daemon: "failed",
+});
 
-const pausedReasons: ReadonlyMap<number, PowerReason> = new Map([
-  [pausedReason.user, "user"],
-  [pausedReason.migration, "migration"],
-  [pausedReason.ioError, "io-error"],
-  [pausedReason.startingUp, "starting-up"],
-  [pausedReason.postCopy, "postcopy"],
-  [pausedReason.postCopyFailed, "postcopy-failed"],
-]);
+const pausedReasons = byNumber<keyof typeof pausedReason, PowerReason>(pausedReason, {
+  unknown: "other",
+  user: "user",
+  migration: "migration",
+  save: "job",
+  dump: "job",
+  ioError: "io-error",
+  watchdog: "watchdog",
+  // A person has reverted the VM to a snapshot of the paused guest.
+  fromSnapshot: "user",
+  shuttingDown: "stopping",
+  snapshot: "job",
+  crashed: "panicked",
+  startingUp: "starting-up",
+  postCopy: "postcopy",
+  postCopyFailed: "postcopy-failed",
+  apiError: "api-error",
+});

@@ -16,6 +16,7 @@ import type {
   Snapshot,
   StatusVerdict,
   StoragePool,
+  UnprotectedVm,
   UpdateRun,
   VmAudit,
   VmId,
@@ -34,6 +35,7 @@ import type { UnmatchedNames } from "../plane/control-plane.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { repeatsCutOff } from "../managers/network-alarms.ts";
 import { auditAlarms } from "./audit-alarms.ts";
+import { haltedGuests } from "./halted-guests.ts";
 import { matrixAlarms } from "./matrix-alarms.ts";
 import { critical, warning } from "./untitled.ts";
 import type { Untitled } from "./untitled.ts";
@@ -118,7 +120,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...secondController(sources),
     ...movedVms(sources),
     ...movedDisks(sources),
-    ...crashedVms(snapshot),
+    ...haltedGuests(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
     ...late,
     ...restartedWithoutHost(sources, silent),
@@ -223,8 +225,9 @@ function weakFailover({
   const doubled = new Set(audit?.doubled.map(({ vm }) => vm));
   return [
     ...leases,
+    ...withController(lasting.filter(({ failsWithController }) => failsWithController === true)),
     ...lasting
-      .filter(({ vm }) => !doubled.has(vm))
+      .filter(({ vm, failsWithController }) => !doubled.has(vm) && failsWithController !== true)
       .map(({ vm, name, host, why }) => ({
         ...warning("vm-unprotected", vm),
         title: `${name} would not restart if ${host} fails`,
@@ -238,6 +241,17 @@ function weakFailover({
     ...(failover.automation === "automatic" && !isSettling && !isRepeated && otherController === undefined
       ? ofVerdict(protection, failover.verdict)
       : []),
+  ];
+}
+
+function withController(vms: readonly UnprotectedVm[]): readonly Untitled[] {
+  const [first] = vms;
+  if (first === undefined) return [];
+  const { host } = first;
+  const why = `${first.why}. Add a second controller on another host: trunkline help several-controllers`;
+  const title = `no VM would restart if ${host} fails`;
+  return [
+    { ...warning("vm-unprotected", "controller"), title, why, since: null, host, vms: vms.map(({ name }) => name) },
   ];
 }
 
@@ -311,18 +325,6 @@ function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] 
     return [{ ...warning("move-failed", of), title, why: `${state.failure.message}; ${more}`, ...about }];
   });
 }
-
-const crashedVms = ({ vms }: Snapshot): readonly Untitled[] =>
-  vms
-    .filter(({ power }) => power === "crashed")
-    .map(({ id, name, host, observedAt }) => ({
-      ...critical("vm-crashed", id),
-      title: `${name} has crashed`,
-      why: `on ${host}`,
-      since: observedAt,
-      vm: id,
-      host,
-    }));
 
 function failedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
   if (run?.state !== "stopped" && run?.state !== "paused") return [];

@@ -86,7 +86,10 @@ export class FailoverPlans {
   readonly planned = new Signal<void>();
   readonly facts: RestartFacts;
   readonly #options: FailoverPlansOptions;
-  readonly #plans = new Map<HostName, FailoverPlan & { readonly untilMs: number }>();
+  readonly #plans = new Map<
+    HostName,
+    FailoverPlan & { readonly untilMs: number; readonly unattended: string | null }
+  >();
   /** By VM and target. */
   readonly #answers = new Map<VmId, Map<HostName, Answer>>();
   #planned: { readonly state: string; readonly definitions: string } | undefined;
@@ -116,10 +119,16 @@ export class FailoverPlans {
     const running = new Set(own.map(({ id, host }) => `${id} ${host}`));
     const unprotected: UnprotectedVm[] = [];
     const uncertain: string[] = [];
-    for (const { host, lost, restarts } of this.#plans.values()) {
+    for (const { host, lost, restarts, unattended } of this.#plans.values()) {
       const held = restarts.flatMap(({ vm, name, held: why }) => (typeof why === "string" ? [{ vm, name, why }] : []));
       for (const { vm, name, why } of [...lost, ...held])
-        if (running.has(`${vm} ${host}`)) unprotected.push({ vm, name, host, why });
+        if (running.has(`${vm} ${host}`))
+          unprotected.push({
+            vm,
+            name,
+            host,
+            ...(unattended === null ? { why } : { why: unattended, failsWithController: true }),
+          });
       for (const { vm, name, wakesTarget } of restarts)
         if (wakesTarget === true && running.has(`${vm} ${host}`)) uncertain.push(name);
     }
@@ -336,7 +345,7 @@ export class FailoverPlans {
     const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held, this.#options.starters.caveat([host])) };
     const hasGap = plan.lost.length > 0 || [...held.values()].some((why) => why !== null);
     const untilMs = world.clock.nowMs() + (hasGap ? limits.failedAgeMs : limits.planAgeMs);
-    if (isUp) this.#plans.set(host, { ...plan, untilMs });
+    if (isUp) this.#plans.set(host, { ...plan, untilMs, unattended });
     return plan;
   }
 

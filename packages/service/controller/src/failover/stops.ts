@@ -4,7 +4,7 @@
  * A host that shuts down first shuts its guests down, which looks like their own decision. So an orderly stop counts as
  * planned only after the host has stayed up for a while. Otherwise the stop belongs to the failure of the host.
  */
-import { isBefore } from "@trunkline/model";
+import { holdsMemory, isBefore } from "@trunkline/model";
 import type {
   HostName,
   HostObservation,
@@ -39,8 +39,8 @@ export interface HeardEnd {
   readonly at: string;
 }
 
-/** True for running and paused guests, because both have their memory on the host. */
-export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === "running" || power === "paused";
+/** True also for paused and panicked guests, because they have their memory on the host and end with it. */
+export const ran = holdsMemory;
 
 export const isStartingUp = ({ power, reason }: Pick<VmSummary, "power" | "reason">): boolean =>
   power === "paused" && reason === "starting-up";

@@ -1,14 +1,16 @@
 /**
  * Adds to the snapshot what placement needs and libvirt's surveys lack: caches, overcommitment, the members of rules
- * with patterns, the groups of private networks, the stopped VMs of hosts in standby, and the routes of the VMs' traffic.
+ * with patterns, the groups of private networks, the VMs that avoid the controller, the stopped VMs of hosts in
+ * standby, and the routes of the VMs' traffic.
  */
 import type { Fabric } from "@trunkline/fabric";
-import { isInStandby } from "@trunkline/model";
-import type { HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { isInStandby, isNamed } from "@trunkline/model";
+import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
-import { withFabric, withMatchingVms } from "@trunkline/scheduler";
+import { awayFromController, withFabric, withMatchingVms } from "@trunkline/scheduler";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { HostCaches } from "./host-caches.ts";
+import { isOwnVm } from "./own-vm.ts";
 import { PrivateNetworks } from "./private-networks.ts";
 
 const pollMs = 30_000;
@@ -20,6 +22,8 @@ export interface PlacementFactsOptions {
   readonly stoppedVmsOf: (host: HostName) => readonly VmObservation[];
   /** The VMs of the host's evacuation, also those that have left. */
   readonly evacuatedFrom: (host: HostName) => readonly VmId[];
+  /** Patterns of the VMs that should not fail together with this controller. */
+  readonly awayFromController: () => readonly string[];
   /** Resolves to undefined if no gateways, sites or flows are known. */
   readonly readFabric: () => Promise<Fabric | undefined>;
 }
@@ -42,7 +46,16 @@ export class PlacementFacts {
     const { surveyed, memoryOvercommit, stoppedVmsOf } = this.#options;
     const [seen, ratio] = [surveyed(), memoryOvercommit()];
     const { slowDisks } = this.#options.world.knowledge;
-    const sources = [seen, ratio, slowDisks, this.#caches.readings, this.#privateNetworks.rules, this.#fabric];
+    const patterns = this.#options.awayFromController();
+    const sources = [
+      seen,
+      ratio,
+      patterns.join("\n"),
+      slowDisks,
+      this.#caches.readings,
+      this.#privateNetworks.rules,
+      this.#fabric,
+    ];
     if (this.#last?.sources.every((source, at) => source === sources[at]) === true) return this.#last.snapshot;
     const cached = this.#caches.addTo(seen).hosts;
     const hosts =
@@ -58,12 +71,23 @@ export class PlacementFacts {
             ? hosts
             : hosts.map((host) => ({ ...host, figures: host.figures && { ...host.figures, memoryOvercommit: ratio } })),
         vms,
-        rules: [...withMatchingVms(seen.rules, vms), ...this.#privateNetworks.rules],
+        rules: [
+          ...withMatchingVms(seen.rules, vms),
+          ...this.#privateNetworks.rules,
+          ...this.#rulesOfController(vms, patterns),
+        ],
       },
       this.#fabric,
     );
     this.#last = { sources, snapshot };
     return snapshot;
+  }
+
+  #rulesOfController(vms: readonly VmObservation[], patterns: readonly string[]): readonly Rule[] {
+    const own = patterns.length === 0 ? undefined : vms.find((vm) => isOwnVm(this.#options.world, vm));
+    if (own === undefined) return [];
+    const first = new Map(vms.flatMap((vm) => (isNamed(vm.name, patterns) ? [[vm.id, vm] as const] : [])));
+    return awayFromController(own, [...first.values()]);
   }
 
   /** Never rejects. */

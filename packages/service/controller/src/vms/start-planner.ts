@@ -1,5 +1,5 @@
 /** Chooses the host on which a stopped VM starts. Changes nothing, except that a real start may wake a host. */
-import { TrunklineError, commandLine, holdsMemory, propertiesOf } from "@trunkline/model";
+import { TrunklineError, commandLine, holdsMemory, pausedText, pauseKindOf, propertiesOf } from "@trunkline/model";
 import { startPlaceOf } from "@trunkline/scheduler";
 import type { Arrival, StartAnswer } from "@trunkline/scheduler";
 import type { HostName, Snapshot, StartPlan, VmId, VmObservation, VmDescription } from "@trunkline/model";
@@ -132,11 +132,7 @@ export const needsMigration = ({ snapshotCount, hasCheckpoints }: VmDescription)
 export function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm: VmId): TrunklineError {
   switch (answer.kind) {
     case "runs":
-      return answer.sleeps === true
-        ? new TrunklineError("vm.running", `${answer.name} sleeps on ${answer.host}, which has its memory`, {
-            hint: `Wake the guest with: ${commandLine`trunkline vm resume ${answer.name}`}`,
-          })
-        : new TrunklineError("vm.running", `${answer.name} already runs on ${answer.host}`);
+      return alreadyActive(answer);
     case "doubt": {
       const hosts = answer.hosts.join(", ");
       return new TrunklineError(
@@ -159,4 +155,21 @@ export function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" 
     case "unknown":
       return new TrunklineError("vm.unknown", `no reachable host has a VM ${vm}`);
   }
+}
+
+function alreadyActive({ name, host, power, reason }: Extract<StartAnswer, { readonly kind: "runs" }>): TrunklineError {
+  const resume = commandLine`trunkline vm resume ${name}`;
+  if (reason === "sleeping")
+    return new TrunklineError("vm.running", `${name} sleeps on ${host}, which has its memory`, {
+      hint: `Wake the guest with: ${resume}`,
+    });
+  if (power === "crashed")
+    return new TrunklineError("vm.running", `${name} has crashed on ${host}, which keeps its memory`, {
+      hint: `End it, and then start it again: ${commandLine`trunkline vm power-off ${name}`}`,
+    });
+  return power === "paused"
+    ? new TrunklineError("vm.running", `${name} is ${pausedText(reason)} on ${host}, which has its memory`, {
+        hint: pauseKindOf({ power, reason }) === "requested" ? `Continue with: ${resume}` : "See: trunkline alarm list",
+      })
+    : new TrunklineError("vm.running", `${name} already runs on ${host}`);
 }

@@ -8,12 +8,11 @@
  * - A start or power-off that has been sent has one time limit, which grows with the VM.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
-import { commandLine, powerTimeoutMs, renamedVm, TrunklineError } from "@trunkline/model";
+import { commandLine, pauseKindOf, powerTimeoutMs, renamedVm, TrunklineError } from "@trunkline/model";
 import { otherRunningCopy } from "@trunkline/scheduler";
 import type {
   DiskMoveRequest,
   HostName,
-  PowerReason,
   Snapshot,
   StartPlan,
   VmDescription,
@@ -241,8 +240,8 @@ export class VmPower {
     const hypervisor = world.hypervisor(copy.host);
     const state = await hypervisor.domainState(vm, signal);
     if (state.kind === "unreachable") throw new TrunklineError("host.unreachable", state.why);
-    if (state.kind === "present" && state.power === "running") throw refusalOf({ kind: "runs", ...copy }, vm);
-    if (state.kind === "present" && pausedByMigration.has(state.reason))
+    if (state.kind === "present" && state.power === "running") throw refusalOf({ ...copy, ...state, kind: "runs" }, vm);
+    if (state.kind === "present" && pauseKindOf(state) === "in-transit")
       throw new TrunklineError(
         "vm.busy",
         `${copy.name} was paused by a migration, so it may have run on another host since then`,
@@ -358,10 +357,3 @@ async function suspendOn(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal):
     throw new TrunklineError("host.failed", `${hypervisor.host} does not support suspending a VM`);
   await hypervisor.suspend(vm, signal);
 }
-
-const pausedByMigration: ReadonlySet<PowerReason> = new Set([
-  "migration",
-  "starting-up",
-  "postcopy",
-  "postcopy-failed",
-]);

@@ -29,6 +29,8 @@ export const placeCases = (): readonly CheckCase[] => [
     { controllerVm: { hasPeerUri: false, isLocked: true } },
     "block",
   ],
+  ["guest-paused", "its watchdog has paused it", { sourceState: present("paused", "watchdog") }, "warn"],
+  ["guest-paused", "a person has paused it", { sourceState: present("paused", "user") }, "silent"],
   ["controller-vm", "Trunkline runs elsewhere", {}, "silent"],
   ["target-reachable", "it answers", {}, "pass"],
   ["target-reachable", "it does not answer", { targetHost: silent }, "block"],
@@ -81,7 +83,7 @@ const qemu = (major: number, minor: number, patch: number): MoveFacts["sourceHos
   known(host({ host: hostName("h1"), hostUuid: "a", hypervisorVersion: { major, minor, patch } }));
 const present = (
   power: "running" | "shutoff" | "paused",
-  reason: "other" | "io-error" | "migration" = "other",
+  reason: "user" | "other" | "io-error" | "migration" | "watchdog" = "user",
 ): MoveFacts["sourceState"] => ({
   kind: "present",
   power,

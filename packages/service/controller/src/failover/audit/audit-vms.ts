@@ -5,7 +5,7 @@
  * 2. Every writable disk has one writer, unless it is shareable.
  * 3. Every stop has a reason.
  */
-import { holdsMemory } from "@trunkline/model";
+import { holdsMemory, pauseKindOf } from "@trunkline/model";
 import type {
   DoubledVm,
   DownVm,
@@ -62,12 +62,9 @@ export function auditVms(facts: AuditFacts): VmAudit {
 
 type Copies = ReadonlyMap<VmId, readonly VmObservation[]>;
 
-/** Reasons of a paused copy that waits for its memory or has handed it over. */
-const inTransit: ReadonlySet<PowerReason> = new Set(["migration", "starting-up", "postcopy", "postcopy-failed"]);
-
 /** True if the guest runs, or would write to its disks after a simple resume. */
-const mayWrite = ({ power, reason }: VmObservation): boolean =>
-  power === "running" || (power === "paused" && !inTransit.has(reason));
+const mayWrite = (copy: VmObservation): boolean =>
+  copy.power === "running" || (copy.power === "paused" && pauseKindOf(copy) !== "in-transit");
 
 function doubledVms(copies: Copies, { records, moves }: AuditFacts): readonly DoubledVm[] {
   return [...copies].flatMap(([vm, all]) => {
