@@ -266,3 +266,17 @@ describe("editDomain", () => {
     expect(() => editDomain("<domainsnapshot/>")).toThrow(XmlError);
   });
 });
+
+it.each([
+  ["virtio-mem", 0, 0, 4_096],
+  ["virtio-mem", 1_024, 0, 3_072],
+  ["virtio-mem", 1_024, 2_048, 2_048],
+  ["dimm", 0, 0, undefined],
+])(
+  "a %s of 4 GiB, of which %i MiB are requested and %i in use, has %s MiB unplugged",
+  (model, requested, current, mib) => {
+    const sizes = `<size unit="GiB">4</size><requested unit="MiB">${requested}</requested><current unit="MiB">${current}</current>`;
+    const xml = lab1.replace("<devices>", `<devices><memory model="${model}"><target>${sizes}</target></memory>`);
+    expect(parseDomain(xml).unpluggedMemoryMiB).toBe(mib);
+  },
+);

@@ -31,6 +31,8 @@ export interface DomainDescription {
   readonly type: "qemu" | "kvm" | "hvf";
   readonly memoryMiB: number;
   readonly currentMemoryMiB: number;
+  /** The part of `memoryMiB` in virtio-mem devices that is neither requested nor in use. Absent: none. */
+  readonly unpluggedMemoryMiB?: number;
   readonly vcpus: number;
   readonly maxVcpus: number;
   readonly arch: string;
@@ -98,6 +100,7 @@ export function parseDomain(xml: string | XmlElement): DomainDescription {
     type: domainTypeOf(attribute(domain, "type")),
     memoryMiB,
     currentMemoryMiB: memoryMiBOf(find(domain, "currentMemory")) ?? memoryMiB,
+    ...present("unpluggedMemoryMiB", unpluggedMiBOf(devices)),
     vcpus: integerOf(attribute(find(domain, "vcpu"), "current"), "The current number of <vcpu>") ?? maxVcpus,
     maxVcpus,
     arch: attribute(osType, "arch") ?? "",
@@ -177,6 +180,17 @@ function readLoader(loader: XmlElement | undefined): DomainLoader | undefined {
 function nvramOf(nvram: XmlElement | undefined): string | undefined {
   const source = find(nvram, "source");
   return textOf(nvram) ?? attribute(source, "file") ?? attribute(source, "dev");
+}
+
+/** `<current>` stays above `<requested>` while the guest does not release memory (formatdomain, "Memory devices"). */
+function unpluggedMiBOf(devices: XmlElement | undefined): number | undefined {
+  const sizes = findAll(devices, "memory")
+    .filter((device) => attribute(device, "model") === "virtio-mem")
+    .map((device) => {
+      const mib = (name: string): number => memoryMiBOf(find(device, "target", name)) ?? 0;
+      return Math.max(0, mib("size") - Math.max(mib("requested"), mib("current")));
+    });
+  return sizes.length === 0 ? undefined : sizes.reduce((sum, size) => sum + size);
 }
 
 /** <memory> is optional if the guest's NUMA cells have sizes (formatdomain, "Memory Allocation"). */

@@ -37,6 +37,7 @@ import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
 import { PacketTests } from "./facts/network/packet-tests.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
+import { StoredVms } from "./definitions/stored-vms.ts";
 import { Failover } from "./failover/failover.ts";
 import { settlingWorld } from "./failover/settling-world.ts";
 import { withFailover, withOrder } from "./hosts/cluster-changes.ts";
@@ -207,8 +208,10 @@ export class Service implements ControlPlane {
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
     const balanceSettings = options.balance ?? manualBalance;
     const policy = livePolicy(balanceSettings, options.migration);
+    const storedVms = new StoredVms(store.definitions);
     const facts = new PlacementFacts({
       world,
+      storedVms,
       surveyed: () => collector.current(),
       memoryOvercommit: () => policy.memoryOvercommit ?? 1,
       stoppedVmsOf: (host) => intents.standbys.get(host)?.stoppedVms ?? [],
@@ -253,6 +256,7 @@ export class Service implements ControlPlane {
 
     const failover = new Failover({
       marks,
+      storedVms,
       world,
       store,
       log,

@@ -71,6 +71,8 @@ export interface MoveFacts {
   readonly nextStart?: Known<NextStartFacts> | undefined;
   /** Parts that a restart from the stored definition loses, each as a sentence. */
   readonly lostInRestart?: readonly string[] | undefined;
+  /** Targets of the disks and media that only the running VM has. */
+  readonly unstoredDisks?: readonly string[] | undefined;
   readonly equipment: Known<HostEquipment>;
   readonly targetListening: Known<{
     readonly addresses: readonly string[];

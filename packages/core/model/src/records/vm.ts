@@ -85,6 +85,12 @@ export const vmSchema = record("Vm", {
     })
     .optional()
     .describe("For a VM that Trunkline reads from its manager."),
+  restartSize: vmSummary
+    .pick({ memoryMiB: true, hasHugePages: true, hugePageKiB: true })
+    .optional()
+    .describe(
+      "The memory in the stored definition, with which a failover starts the VM. Absent: the same, or unknown.",
+    ),
   vcpus: z.number(),
   cpuUsedRatio: z
     .number()

@@ -58,6 +58,10 @@ export const powerTimeoutMs = (memoryMiB: number): number => 120_000 + Math.ceil
 /** Clients wait this long for a start or power-off, which the controller limits by the VM's size. Enough for 24 TiB. */
 export const longestPowerActionMs = 7 * 3_600_000;
 
+/** Returns the VM with the memory that it needs after a restart. */
+export const asRestarted = (vm: VmObservation): VmObservation =>
+  vm.restartSize === undefined ? vm : { ...vm, hasHugePages: false, hugePageKiB: undefined, ...vm.restartSize };
+
 /** Memory of the VM that is not in huge pages. */
 export const ordinaryMemoryMiB = ({ hasHugePages, memoryMiB }: Pick<VmSummary, "hasHugePages" | "memoryMiB">): number =>
   hasHugePages === true ? 0 : memoryMiB;
@@ -94,8 +98,11 @@ export interface VmDescription {
   readonly arch: string;
   readonly machine: string;
   readonly emulator: string;
+  /** Without the part of virtio-mem devices that is neither requested nor in use. */
   readonly memoryMiB: number;
   readonly vcpus: number;
+  /** Absent: all of `vcpus`. */
+  readonly onlineVcpus?: number | undefined;
   /** The `<cpu>` element of the VM's definition. Only the hypervisor port interprets this XML. */
   readonly cpuXml: string | undefined;
   readonly cpuModel: string | undefined;

@@ -5,12 +5,13 @@
  * Migrations to and from the failed host are ignored, because they would end with it.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { isBlocked, propertiesOf } from "@trunkline/model";
+import { asRestarted, holdsMemory, isBlocked, propertiesOf } from "@trunkline/model";
 import type {
   FailoverPlan,
   HostName,
   LostVm,
   PlannedRestart,
+  Rule,
   RuleStatus,
   Snapshot,
   VmId,
@@ -43,7 +44,9 @@ export function planFailover(input: FailoverInput): FailoverPlan {
         ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule) ?? [];
     const memoryMiB = vms.get(vm)?.memoryMiB ?? 0;
     const ofRules = broken.flatMap(({ rule, why }) =>
-      rule.vms.some(({ id }) => id === vm) ? `rule ${rule.name} would be broken: ${why.join("; ")}` : [],
+      rule.vms.some(({ id }) => id === vm) && !keepsOnHost(rule, target)
+        ? `rule ${rule.name} would be broken: ${why.join("; ")}`
+        : [],
     );
     const warnings = [...unpassed.map(({ message }) => message), ...ofRules];
     const pathWarnings = unpassed
@@ -98,6 +101,10 @@ export function planFailover(input: FailoverInput): FailoverPlan {
 
 export const failoverQuestions = (input: FailoverInput): readonly PlacementQuestion[] => placed(input).questions;
 
+/** Another VM may break a rule about hosts that this one keeps. */
+const keepsOnHost = ({ kind, hosts }: Rule, target: HostName): boolean =>
+  (kind === "on" || kind === "off") && hosts.includes(target) === (kind === "on");
+
 /** Judges the rules after all restarts, because a single restart breaks a rule that keeps VMs together. */
 function brokenRules({ host, snapshot }: FailoverInput, moves: Placement["moves"]): readonly RuleStatus[] {
   if (snapshot.rules.length === 0) return [];
@@ -127,9 +134,9 @@ function placed(input: FailoverInput): Placement {
 /** A VM that is still arriving would go on running on its source. */
 function vmsOfFailedHost({ host, snapshot, arrivals }: FailoverInput): readonly VmObservation[] {
   const arriving = new Set(arrivals.flatMap(({ vm, target }) => (target === host ? [vm] : [])));
-  return snapshot.vms.filter(
-    (vm) => vm.host === host && holdsMemory(vm) && (vm.power === "running" || !arriving.has(vm.id)),
-  );
+  return snapshot.vms
+    .filter((vm) => vm.host === host && holdsMemory(vm) && (vm.power === "running" || !arriving.has(vm.id)))
+    .map(asRestarted);
 }
 
 const largestFirst = (

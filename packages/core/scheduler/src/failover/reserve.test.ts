@@ -2,6 +2,7 @@ import { hostName } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, snapshot } from "../evacuation/snapshot.fixture.ts";
+import { rulesOf } from "../rules/rules.fixture.ts";
 import { failoverReserve } from "./reserve.ts";
 
 const hosts = [host("h1", 8_192), host("h2", 16_384), host("h3", 8_192)];
@@ -52,4 +53,14 @@ it("has no verdict for a single host, or while a host with VMs is unreachable", 
     (some) => failoverReserve(snapshot(some, [`vm1 ${some.at(-1)?.name} 1024`]), 1).verdict.state,
   );
   expect(states).toEqual(["not-checked", "not-checked"]);
+});
+
+it.each([
+  ["on must 1 h1", "good"],
+  ["off must 1 h2,h3", "good"],
+  ["on must 1 h1,h3", "bad"],
+  ["on should 1 h1", "bad"],
+])("a VM that fits nowhere else, with the rule %s, leaves the capacity %s", (rule, state) => {
+  const large = snapshot([host("h1", 32_768), host("h2", 8_192), host("h3", 8_192)], ["vm1 h1 16384"]);
+  expect(failoverReserve({ ...large, rules: rulesOf(rule) }, 1).verdict.state).toBe(state);
 });

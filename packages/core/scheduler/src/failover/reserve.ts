@@ -4,6 +4,7 @@
  */
 import { otherManager } from "@trunkline/migration";
 import {
+  asRestarted,
   badVerdict,
   countText,
   goodVerdict,
@@ -27,6 +28,7 @@ import type { Arrival } from "../evacuation/arrival.ts";
 import { Rooms } from "../placement/rooms.ts";
 import { noPrediction } from "../placement/place-vms.ts";
 import { whyUnavailable } from "../host/availability.ts";
+import { RuleIndex } from "../rules/rule-index.ts";
 import { planFailover } from "./plan-failover.ts";
 
 export interface ReserveChange {
@@ -87,7 +89,10 @@ function reserveOf(
   const memory = new Rooms(snapshot, arrivals);
   const open = snapshot.hosts.filter((host) => whyUnavailable(host) === undefined);
   const left = new Map(open.map(({ name }) => [name, Math.max(0, memory.leftMiBOf(name))]));
-  const restartable = snapshot.vms.filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
+  const isTied = tiedToHost(current);
+  const restartable = snapshot.vms
+    .filter((vm) => otherManager(vm, snapshot.inventory) === undefined && !isTied(vm))
+    .map(asRestarted);
   const vmsByHost = Map.groupBy(restartable, ({ host }) => host);
   const allLeftMiB = sum([...left.values()]);
   const failureOf = (hosts: Failure["hosts"]): Failure => {
@@ -115,6 +120,16 @@ function reserveOf(
     }
   }
   return { spareMiB: failing === 0 ? allLeftMiB : (failures[0]?.spareMiB ?? 0), shortages: shortages() };
+}
+
+/** Returns a test for the VMs that must rules about hosts allow on no other host. They need no room elsewhere. */
+function tiedToHost(snapshot: Snapshot): (vm: VmObservation) => boolean {
+  const rules = snapshot.rules.filter(({ level, kind }) => level === "must" && (kind === "on" || kind === "off"));
+  if (rules.length === 0) return () => false;
+  const index = new RuleIndex({ ...snapshot, rules }, []);
+  const bound = new Set(rules.flatMap(({ vms }) => vms.map(({ id }) => id)));
+  return ({ id, host }) =>
+    bound.has(id) && snapshot.hosts.every(({ name }) => name === host || index.costOf(id, name) === Infinity);
 }
 
 /** Returns the unreachable hosts that may run VMs. */

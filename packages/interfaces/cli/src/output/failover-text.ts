@@ -16,8 +16,8 @@ import type { Lines } from "./lines.ts";
 const columns: readonly Column<PlannedRestart>[] = [
   { title: "VM", value: ({ name }) => name },
   { title: "MEMORY", value: ({ memoryMiB }) => memory(memoryMiB), isNumber: true },
-  { title: "HOST", value: ({ target }) => target },
-  { title: "WHY", value: ({ reason }) => reason },
+  { title: "HOST", value: ({ target, held }) => (typeof held === "string" ? "–" : target) },
+  { title: "WHY", value: ({ reason, held }) => (typeof held === "string" ? "would not restart" : reason) },
 ];
 
 export function failoverText(

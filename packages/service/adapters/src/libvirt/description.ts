@@ -10,6 +10,10 @@ export type AskedSeparately = Pick<
   "snapshotCount" | "hasCheckpoints" | "job" | "memoryInUseBytes" | "ramBlockBytes"
 >;
 
+/** Unlike a balloon, a virtio-mem device grows only when an administrator asks for it. */
+export const assignedMiBOf = ({ memoryMiB, unpluggedMemoryMiB = 0 }: DomainDescription): number =>
+  memoryMiB - unpluggedMemoryMiB;
+
 export function describe(
   domain: DomainDescription,
   references: readonly DomainReference[],
@@ -22,8 +26,9 @@ export function describe(
     arch: domain.arch,
     machine: domain.machine ?? "",
     emulator: domain.emulator ?? "",
-    memoryMiB: domain.memoryMiB,
+    memoryMiB: assignedMiBOf(domain),
     vcpus: domain.maxVcpus,
+    ...(domain.vcpus < domain.maxVcpus && { onlineVcpus: domain.vcpus }),
     cpuXml: domain.cpu?.xml,
     cpuModel: domain.cpu?.model ?? domain.cpu?.mode,
     ...(domain.cpu === undefined ? {} : { guestCpu: guestCpuOf(domain.cpu) }),

@@ -83,7 +83,7 @@ import { openConsole } from "./guest/consoles.ts";
 import type { ConsoleHost } from "./guest/consoles.ts";
 import { controlCpu } from "./cpu-control.ts";
 import { defineVm, undefineVm } from "./definitions.ts";
-import { describe } from "./description.ts";
+import { assignedMiBOf, describe } from "./description.ts";
 import { measureDirtyRate } from "./guest/dirty-rate.ts";
 import { unreportedFreeBytes } from "./guest/free-memory.ts";
 import {
@@ -237,7 +237,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       domain.type === "qemu" && !isStarting ? this.#ramBlockBytes(dom, signal) : undefined,
     ]);
     const rssKiB = numberParam(stats?.records[0]?.params ?? [], "balloon.rss");
-    const assignedBytes = domain.memoryMiB * 1024 * 1024;
+    const assignedBytes = assignedMiBOf(domain) * 1024 * 1024;
     // The resident size leaves out huge pages.
     const residentBytes = rssKiB === undefined ? undefined : domain.hasHugePages ? assignedBytes : rssKiB * 1024;
     const jobName =

@@ -139,7 +139,9 @@ export class Surveyor {
     const wanted = records.filter(({ dom, figures }) => {
       const before = known.get(dom.uuid as VmId);
       const hasOtherNics = figures.nics !== undefined && figures.nics !== before?.macs.length;
-      return before === undefined || hasOtherNics || undescribed.has(dom.uuid);
+      // Only the XML says how much of a virtio-mem device is assigned.
+      const hasOtherMemory = figures.maximumMiB !== undefined && figures.maximumMiB !== before?.memoryMiB;
+      return before === undefined || hasOtherNics || hasOtherMemory || undescribed.has(dom.uuid);
     });
     const [described, persistent] =
       wanted.length === 0
@@ -158,7 +160,7 @@ export class Surveyor {
         ...(before?.manager === undefined ? undefined : { manager: before.manager }),
         power: powerOf(figures.state),
         reason: reasonOf(figures.state, figures.reason),
-        memoryMiB: figures.maximumMiB ?? before?.memoryMiB ?? 0,
+        memoryMiB: before?.memoryMiB ?? figures.maximumMiB ?? 0,
         macs: before?.macs ?? [],
         persistent: persistent?.has(dom.uuid) ?? before?.persistent ?? false,
         ...(before?.hasHugePages === true ? { hasHugePages: true } : {}),

@@ -25,6 +25,7 @@ import type { Connection } from "@trunkline/libvirt";
 import type { VmSummary } from "@trunkline/model";
 import { Deadlines, unlessAborted, sharedLimits } from "@trunkline/ports";
 import { systemClock } from "../system/system-clock.ts";
+import { assignedMiBOf } from "./description.ts";
 import { reasonOf } from "./domain-state.ts";
 import { remoteCodeOf } from "./errors.ts";
 import type { VmRecord } from "./vm-figures.ts";
@@ -118,7 +119,8 @@ export class VmDescriptions {
         manager,
         ...(hugePages.test(xml) ? { hasHugePages: true, hugePageKiB: hugePageKiBOf(xml) } : {}),
       };
-      return figures.maximumMiB === undefined ? { ...found, memoryMiB: parseDomain(xml).memoryMiB } : found;
+      const isMaximum = figures.maximumMiB !== undefined && !xml.includes("virtio-mem");
+      return { ...found, memoryMiB: isMaximum ? figures.maximumMiB : assignedMiBOf(parseDomain(xml)) };
     } catch (error) {
       const code = remoteCodeOf(error);
       if (code === undefined) throw error;

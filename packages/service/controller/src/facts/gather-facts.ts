@@ -44,7 +44,7 @@ import { readLinuxHosts } from "../network/read-hosts.ts";
 import { inspectSnapshots } from "./disks/inspect-snapshots.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { inspectNextStart } from "./next-start.ts";
-import { lostInRestart, readVmParts } from "./vm-parts.ts";
+import { asItWouldStart, lostInRestart, readVmParts, unstoredDisks } from "./vm-parts.ts";
 import type { VmParts } from "./vm-parts.ts";
 import type { PacketTests } from "./network/packet-tests.ts";
 import { readRenames } from "./read-renames.ts";
@@ -96,10 +96,14 @@ export async function gatherFacts(
   const sourceFiles = kept === undefined ? once.files(sourceName) : undefined;
   const seen = kept === undefined ? spec.planView?.described.get(spec.vm.id) : undefined;
   const switches = spec.planView?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
-  const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
-  const readParts = described.then(async (vm) =>
+  const running = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
+  const allParts = running.then(async (vm) =>
     kept === undefined ? await partsOf(world, spec, vm, signal) : undefined,
   );
+  const readParts =
+    spec.isForRestart === true ? allParts.then((all) => all && { ...all, current: asItWouldStart(all) }) : allParts;
+  const described =
+    spec.isForRestart === true ? readParts.then(async (all) => all?.current ?? (await running)) : running;
   const { requested, copyStorage } = spec;
   const ends = { source: sourceName, target: spec.target, requested, records: copyStorage?.records, reading: switches };
   const planned =
@@ -122,7 +126,7 @@ export async function gatherFacts(
   );
   // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
-  const [parts, { renames, places, checks: renameChecks }] = await Promise.all([readParts, planned]);
+  const [parts, whole, { renames, places, checks: renameChecks }] = await Promise.all([readParts, allParts, planned]);
   const vm = parts?.current ?? (await described);
 
   const frozen =
@@ -214,7 +218,8 @@ export async function gatherFacts(
     snapshots,
     images: parts?.images,
     nextStart,
-    lostInRestart: parts === undefined ? kept?.lostInRestart : lostInRestart(parts),
+    lostInRestart: whole === undefined ? kept?.lostInRestart : lostInRestart(whole),
+    unstoredDisks: whole && unstoredDisks(whole).map((disk) => disk.target),
     ...hostNeeds,
     equipment,
     stream: spec.stream,

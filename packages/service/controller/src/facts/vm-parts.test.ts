@@ -3,7 +3,7 @@ import { known } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { PowerState, VmDescription } from "@trunkline/model";
 import { disk, nic, vm } from "@trunkline/migration/testing";
-import { lostInRestart, neededAtNextStart, readVmParts } from "./vm-parts.ts";
+import { asItWouldStart, lostInRestart, neededAtNextStart, readVmParts } from "./vm-parts.ts";
 
 const file = (path: string) => ({ kind: "file", path }) as const;
 const system = disk({ backing: file("/vms/web.qcow2"), format: "qcow2" });
@@ -52,4 +52,19 @@ it("a medium that was ejected only from the running VM is needed at the next sta
   const running = vm({ disks: [system, { ...medium, backing: { kind: "empty" } }] });
   const { parts } = await partsOf("running", running, vm({ disks: [system, medium] }));
   expect(neededAtNextStart(parts)).toMatchObject({ disks: [medium], nics: [], hostFiles: [] });
+});
+
+it("a restart needs no medium that only the running VM has, and has the stored size", async () => {
+  const stored = vm({
+    disks: [system, { ...medium, backing: { kind: "empty" } }],
+    memoryMiB: 128,
+    vcpus: 4,
+    onlineVcpus: 1,
+  });
+  const { parts } = await partsOf("running", vm({ disks: [system, medium], memoryMiB: 512, vcpus: 4 }), stored);
+  expect(asItWouldStart(parts)).toMatchObject({ disks: [system], memoryMiB: 128 });
+  expect(lostInRestart(parts)).toEqual([
+    expect.stringContaining("disk sda (/iso/setup.iso) is missing"),
+    "the VM runs with 512 MiB and 4 vCPUs, but restarts with the 128 MiB and 1 vCPU of its stored definition",
+  ]);
 });

@@ -4,11 +4,13 @@
  */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
+import { countText, memoryText } from "@trunkline/model";
 import type { ImageContents, VmDescription, VmDisk, VmSnapshot, VmSummary } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, Hypervisor, StoredDefinition, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { nameOf, pathOf } from "./disks/disk-identity.ts";
+import { isWrittenTo } from "./disks/disk-place.ts";
 
 export interface VmParts {
   readonly isOff: boolean;
@@ -115,21 +117,65 @@ async function snapshotsOf(
   return read.known ? known(read.value.map((snapshot) => ({ ...snapshot, passwords: undefined }))) : read;
 }
 
-/** Describes the parts that a restart from the stored definition loses, for example after a host failure. */
-export function lostInRestart({ current, stored }: VmParts): readonly string[] {
+/** Reduces a running VM to the parts that its stored definition has too, and gives it the stored size. */
+export function asItWouldStart({ current, stored }: VmParts): VmDescription {
   const next = stored.known ? stored.value?.description : undefined;
-  if (next === undefined) return [];
-  const disks = current.disks.filter(({ target }) => !next.disks.some((disk) => disk.target === target));
-  const nics = current.nics.filter(({ mac }) => !next.nics.some((nic) => nic.mac === mac));
+  if (next === undefined) return current;
+  const common = <Item>(itemsOf: (vm: VmDescription) => readonly Item[], keyOf: (item: Item) => string): Item[] => {
+    const kept = new Set(itemsOf(next).map(keyOf));
+    return itemsOf(current).filter((item) => kept.has(keyOf(item)));
+  };
+  const references = common(
+    ({ needs }) => needs?.references ?? [],
+    ({ kind, value }) => `${kind} ${value}`,
+  );
+  return {
+    ...current,
+    memoryMiB: next.memoryMiB,
+    vcpus: next.vcpus,
+    onlineVcpus: next.onlineVcpus,
+    // Another image of a writable disk is no loss, but a reason to hold the VM.
+    disks: common(
+      ({ disks }) => disks,
+      (disk) => (isWrittenTo(disk) ? disk.target : `${disk.target} ${nameOf(disk.backing)}`),
+    ),
+    nics: common(
+      ({ nics }) => nics,
+      ({ mac }) => mac,
+    ),
+    hostFiles: common(
+      ({ hostFiles }) => hostFiles,
+      ({ path }) => path,
+    ),
+    hostDevices: common(({ hostDevices }) => hostDevices, String),
+    ...(next.needs && { needs: { ...next.needs, references } }),
+  };
+}
+
+/** Returns the disks and media that only the running VM has. */
+export function unstoredDisks(parts: VmParts): readonly VmDisk[] {
+  const { disks } = asItWouldStart(parts);
+  return parts.current.disks.filter((disk) => disk.backing.kind !== "empty" && !disks.includes(disk));
+}
+
+/** Describes the parts that a restart from the stored definition loses, for example after a host failure. */
+export function lostInRestart(parts: VmParts): readonly string[] {
+  const [{ current }, next] = [parts, asItWouldStart(parts)];
   const devices = [
-    ...disks.map(({ target, backing }) => `disk ${target} (${nameOf(backing)})`),
-    ...nics.map(({ mac }) => `NIC ${mac}`),
+    ...unstoredDisks(parts).map(({ target, backing }) => `disk ${target} (${nameOf(backing)})`),
+    ...current.nics.filter((nic) => !next.nics.includes(nic)).map(({ mac }) => `NIC ${mac}`),
+    ...current.hostDevices.filter((device) => !next.hostDevices.includes(device)).map((device) => `device ${device}`),
   ];
+  const sizeOf = ({ memoryMiB, vcpus, onlineVcpus = vcpus }: VmDescription): string =>
+    `${memoryText(memoryMiB)} and ${countText(onlineVcpus, "vCPU")}`;
   return [
     ...devices.map(
       (device) =>
         `the ${device} is missing after a restart, because it was attached without --config and is not in the stored definition`,
     ),
+    ...(sizeOf(next) === sizeOf(current)
+      ? []
+      : [`the VM runs with ${sizeOf(current)}, but restarts with the ${sizeOf(next)} of its stored definition`]),
     // QEMU writes the bitmaps of checkpoints to the image only when it ends normally.
     ...(current.hasCheckpoints === true
       ? ["the VM's checkpoints do not survive a host failure, so its next backup must then be a full one"]

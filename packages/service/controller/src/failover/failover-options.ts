@@ -1,5 +1,6 @@
 import type { FailoverAutomation, HostName, Snapshot, VmObservation } from "@trunkline/model";
 import type { ServiceLog, Store } from "@trunkline/ports";
+import type { StoredVms } from "../definitions/stored-vms.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
@@ -32,6 +33,7 @@ export interface FailoverOptions {
   readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   readonly config: FailoverConfig;
+  readonly storedVms: StoredVms;
   /** Number of hosts that may fail without a lack of memory. */
   readonly reservedHosts: () => number;
   /** Stopped copies of VMs that belong to another host. */

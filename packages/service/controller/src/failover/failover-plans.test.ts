@@ -54,7 +54,8 @@ it.each([
     expect(service.failover.status().verdict?.state).toBe("not-checked");
     const { verdict, reserve } = await service.failover.checkedStatus();
     const plan = await service.hostPlans.failover(h1, never);
-    for (const one of [verdict, reserve?.verdict, plan.verdict]) expect(one?.state).toBe(isProtected ? "good" : "bad");
+    for (const one of [verdict, plan.verdict]) expect(one?.state).toBe(isProtected ? "good" : "bad");
+    expect(reserve?.verdict.state).toBe("good");
     for (const problems of [warnings, await alarmsOf(service, "vm-unprotected")])
       expect(problems).toHaveLength(Number(!isProtected));
     cluster.turnOff(h1);

@@ -97,7 +97,7 @@ export class FailoverPlans {
 
   constructor(options: FailoverPlansOptions) {
     this.#options = options;
-    this.facts = new RestartFacts(options.world, options.store.definitions);
+    this.facts = new RestartFacts(options.world);
   }
 
   /** Repeats all checks. If the host does not answer, uses the stored definitions of its VMs. */
@@ -189,7 +189,7 @@ export class FailoverPlans {
     }
     if (this.#isUnsettled()) return;
     const versions = await this.#versions();
-    await this.facts.read(snapshot(), versions, signal);
+    await this.facts.read(snapshot(), this.#options.storedVms.all, signal);
     const [state, definitions] = [this.#state(), JSON.stringify([...versions])];
     if (this.#planned?.state !== state || this.#planned.definitions !== definitions) this.#planned = undefined;
     const vms = snapshot().vms.filter((vm) => ran(vm) && !vm.isLastSeen);
@@ -248,13 +248,16 @@ export class FailoverPlans {
 
   async #versions(): Promise<Pass["versions"]> {
     const { definitions } = this.#options.store;
-    const [entries, changes, proofs] = await Promise.all([
-      definitions.list(),
+    const { storedVms } = this.#options;
+    const [, changes, proofs] = await Promise.all([
+      storedVms.read(),
       definitions.diskChanges(),
       definitions.folderProofs(),
     ]);
     const changed = new Set(changes.map(({ vm }) => vm));
-    return new Map(entries.map(({ vm, readAt }) => [vm, `${readAt} ${changed.has(vm)} ${proofs.length}`]));
+    return new Map(
+      storedVms.all.entries().map(([vm, { readAt }]) => [vm, `${readAt} ${changed.has(vm)} ${proofs.length}`]),
+    );
   }
 
   /** A stopped copy on the target can have the VM's name or its saved memory. */
@@ -277,7 +280,7 @@ export class FailoverPlans {
   }
 
   async #plan(host: HostName, pass: Pass, signal: AbortSignal): Promise<FailoverPlan> {
-    const { snapshot, seen, world, moves, config, tryFencing } = this.#options;
+    const { snapshot, seen, world, moves, config, tryFencing, storedVms } = this.#options;
     const current = snapshot();
     const listed = current.vms.filter((vm) => vm.host === host);
     // The snapshot lacks the VMs of a host that failed before this controller started, and shows others as stopped.
@@ -285,7 +288,9 @@ export class FailoverPlans {
     const lost = isSilent
       ? lostWithHost(seen.on(host)).filter(({ id }) => !listed.some((vm) => vm.id === id && ran(vm)))
       : [];
-    const stored = lost.map((vm): VmObservation => ({ ...observationOf(vm, current.takenAt), power: "running" }));
+    const stored = lost.map((vm) =>
+      storedVms.withRestartSize({ ...observationOf(vm, current.takenAt), power: "running" }),
+    );
     const vms = [...listed, ...stored].filter(ran);
     const isUp = vms.some(({ isLastSeen }) => !isLastSeen);
     if (isUp && config.automation === "automatic" && pass.live !== undefined) await tryFencing(host, signal);
@@ -314,9 +319,12 @@ export class FailoverPlans {
         vms: [...current.vms.filter((vm) => vm.host !== host || !lost.some(({ id }) => id === vm.id)), ...stored],
       },
       arrivals: moves.unfinished.all(),
-      ranks: ranksOf(
-        vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
-        config,
+      ranks: heldLast(
+        ranksOf(
+          vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
+          config,
+        ),
+        held,
       ),
       verdictOf: (vm, target) =>
         live === undefined && held.get(vm) !== null ? withoutChecks : answers.get(vm)?.get(target),
@@ -409,6 +417,13 @@ export class FailoverPlans {
       };
     });
   }
+}
+
+/** A held VM takes no room from the VMs that restart. */
+function heldLast(ranks: ReadonlyMap<VmId, number>, held: ReadonlyMap<VmId, string | null>): ReadonlyMap<VmId, number> {
+  if (held.values().every((why) => why === null)) return ranks;
+  const others = ranks.values().reduce((most, rank) => Math.max(most, rank), 0) + 1;
+  return new Map(held.entries().flatMap(([vm, why]) => (why === null ? [[vm, ranks.get(vm) ?? others] as const] : [])));
 }
 
 const stoppedVms = new WeakMap<Snapshot["vms"], ReadonlyMap<HostName, string>>();

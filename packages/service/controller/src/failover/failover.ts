@@ -173,6 +173,7 @@ export class Failover implements FailoverPlane {
   }
 
   async checkedStatus(): Promise<FailoverStatus> {
+    await this.#options.storedVms.read();
     if (this.#isLoaded) await this.#plans.update(this.#abortController.signal);
     return this.status();
   }

@@ -5,8 +5,8 @@
 import { namesOfHost, remembered, translatedPath } from "@trunkline/model";
 import type { HostName, ImageObservation, Snapshot, VmDescription, VmDisk, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { Definitions } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
+import type { StoredVm } from "../definitions/stored-vms.ts";
 import { isLocalType } from "../facts/disks/disk-place.ts";
 import { openedBy } from "../facts/disks/disk-proofs.ts";
 import { folderOf, identifyFiles } from "../facts/disks/identify-files.ts";
@@ -36,23 +36,15 @@ interface Reading {
   readonly version: number;
 }
 
-interface StoredVm {
-  readonly version: string;
-  readonly host: HostName;
-  readonly description: VmDescription | undefined;
-}
-
 export class RestartFacts {
   readonly #world: InformedWorld;
-  readonly #definitions: Pick<Definitions, "find">;
   readonly #readings = new Map<HostName, Reading>();
   #vms: ReadonlyMap<VmId, StoredVm> = new Map();
   #needs = needsOf([]);
   #needsText = "";
 
-  constructor(world: InformedWorld, definitions: Pick<Definitions, "find">) {
+  constructor(world: InformedWorld) {
     this.#world = untilSilent(world);
-    this.#definitions = definitions;
   }
 
   /** Changes with each fact of the host. */
@@ -60,9 +52,9 @@ export class RestartFacts {
     return this.#readings.get(host)?.version ?? 0;
   }
 
-  /** Asks the hosts that are due. @param versions a text for each VM that changes with its stored definition. */
-  async read({ hosts }: Snapshot, versions: ReadonlyMap<VmId, string>, signal: AbortSignal): Promise<void> {
-    await this.#learnNeeds(versions);
+  /** Asks the hosts that are due. */
+  async read({ hosts }: Snapshot, vms: ReadonlyMap<VmId, StoredVm>, signal: AbortSignal): Promise<void> {
+    this.#learnNeeds(vms);
     const { clock } = this.#world;
     const due = hosts.filter(({ name, reach }) => {
       const { atMs = -Infinity, needs } = this.#readings.get(name) ?? {};
@@ -85,15 +77,8 @@ export class RestartFacts {
     this.#readings.set(host, { atMs: -Infinity, needs: "", facts: new Map(), version: this.versionOf(host) + 1 });
   }
 
-  async #learnNeeds(versions: ReadonlyMap<VmId, string>): Promise<void> {
-    const before = this.#vms;
-    if (before.size === versions.size && [...versions].every(([vm, one]) => before.get(vm)?.version === one)) return;
-    const vms = new Map<VmId, StoredVm>();
-    for (const [vm, version] of versions) {
-      const known = before.get(vm);
-      const stored = known?.version === version ? known : await this.#definitions.find(vm);
-      if (stored !== undefined) vms.set(vm, { version, host: stored.host, description: stored.description });
-    }
+  #learnNeeds(vms: ReadonlyMap<VmId, StoredVm>): void {
+    if (vms === this.#vms) return;
     [this.#vms, this.#needs] = [vms, needsOf([...vms.values()])];
     const { paths, networkDisks, architectures, equipment } = this.#needs;
     this.#needsText = [...paths.keys(), ...networkDisks.keys(), ...architectures, ...equipment.keys()]

@@ -16,6 +16,7 @@ import {
 } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
 import {
+  asRestarted,
   commandLine,
   failoverTaskId,
   isNamed,
@@ -69,11 +70,12 @@ export class VmRestarts {
     const { host, vms } = failure;
     const { seen, intents, world } = this.#options;
     if (isOff) await seen.hostWentDown(host, vms);
+    await this.#options.storedVms.read();
     for (const vm of vms) {
       const before = intents.restarts.get(vm);
       const known = seen.get(vm);
       if (known === undefined || isOrderly(known) || this.isHandled(vm, failure)) continue;
-      const { name, memoryMiB } = known;
+      const { name, memoryMiB } = this.#asRestarted(known);
       const begun = beginRestart({ vm, name, memoryMiB, from: host }, world.clock.timestamp());
       const oldCopies = [...new Set([...begun.oldCopies, ...(before?.oldCopies ?? [])])];
       await this.#put({ ...begun, oldCopies });
@@ -402,21 +404,26 @@ export class VmRestarts {
     void work.then((outcome) => this.#starts.set(vm, outcome));
   }
 
+  #asRestarted(vm: LastSeenVm): VmObservation {
+    const { storedVms, world } = this.#options;
+    return asRestarted(storedVms.withRestartSize(observationOf(vm, world.clock.timestamp())));
+  }
+
   /** Places all VMs together, so that their memory is counted once. */
   #places(
     ordered: readonly VmRestart[],
     needs: ReadonlyMap<VmRestart, readonly VmRestart[]>,
   ): ReadonlyMap<VmId, RestartPlace> {
-    const { snapshot, moves, seen, world, isBootVerified } = this.#options;
-    const at = world.clock.timestamp();
+    const { snapshot, moves, seen, isBootVerified } = this.#options;
     const starting = ordered.flatMap(({ vm, phase, target, memoryMiB }) => {
-      const { hasHugePages, hugePageKiB } = seen.get(vm) ?? {};
+      const known = seen.get(vm);
+      const { hasHugePages, hugePageKiB } = known === undefined ? {} : this.#asRestarted(known);
       return phase === "starting" && target !== null ? [{ vm, target, memoryMiB, hasHugePages, hugePageKiB }] : [];
     });
     const lost = ordered.flatMap((restart) => {
       const known = restart.phase === "lost" ? seen.get(restart.vm) : undefined;
       if (known === undefined) return [];
-      const vm = { ...observationOf(known, at), host: restart.from, power: "running" } as const;
+      const vm = { ...this.#asRestarted(known), host: restart.from, power: "running" } as const;
       const refusals = this.#disks.refusals(restart.vm);
       const cameFrom = known.host !== restart.from && isBootVerified(restart.from) ? known.host : undefined;
       return [{ restart, vm, cameFrom, isNext: (needs.get(restart) ?? []).length === 0, refusals }];

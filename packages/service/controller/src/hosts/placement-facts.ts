@@ -1,13 +1,14 @@
 /**
- * Adds to the snapshot what placement needs and libvirt's surveys lack: caches, overcommitment, the members of rules
- * with patterns, the groups of private networks, the VMs that avoid the controller, the stopped VMs of hosts in
- * standby, and the routes of the VMs' traffic.
+ * Adds to the snapshot what placement needs and libvirt's surveys lack: caches, overcommitment, the sizes after a
+ * restart, the members of rules with patterns, the groups of private networks, the VMs that avoid the controller, the
+ * stopped VMs of hosts in standby, and the routes of the VMs' traffic.
  */
 import type { Fabric } from "@trunkline/fabric";
-import { isInStandby, isNamed } from "@trunkline/model";
+import { holdsMemory, isInStandby, isNamed } from "@trunkline/model";
 import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import { awayFromController, withFabric, withMatchingVms } from "@trunkline/scheduler";
+import type { StoredVms } from "../definitions/stored-vms.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { HostCaches } from "./host-caches.ts";
 import { isOwnVm } from "./own-vm.ts";
@@ -18,6 +19,7 @@ const pollMs = 30_000;
 export interface PlacementFactsOptions {
   readonly world: InformedWorld;
   readonly surveyed: () => Snapshot;
+  readonly storedVms: StoredVms;
   readonly memoryOvercommit: () => number;
   readonly stoppedVmsOf: (host: HostName) => readonly VmObservation[];
   /** The VMs of the host's evacuation, also those that have left. */
@@ -43,12 +45,13 @@ export class PlacementFacts {
 
   /** Returns the same object until something changes. */
   current(): Snapshot {
-    const { surveyed, memoryOvercommit, stoppedVmsOf } = this.#options;
+    const { surveyed, memoryOvercommit, stoppedVmsOf, storedVms } = this.#options;
     const [seen, ratio] = [surveyed(), memoryOvercommit()];
     const { slowDisks } = this.#options.world.knowledge;
     const patterns = this.#options.awayFromController();
     const sources = [
       seen,
+      storedVms.all,
       ratio,
       patterns.join("\n"),
       slowDisks,
@@ -62,7 +65,10 @@ export class PlacementFacts {
       slowDisks.size === 0 ? cached : cached.map((host) => ({ ...host, slowDisks: slowDisks.get(host.name) }));
     // A controller that started during the standby has never seen these VMs.
     const asleep = hosts.flatMap((host) => (host.figures === null && isInStandby(host) ? stoppedVmsOf(host.name) : []));
-    const vms = asleep.length === 0 ? seen.vms : [...seen.vms, ...asleep.map((vm) => ({ ...vm, isLastSeen: true }))];
+    const listed = asleep.length === 0 ? seen.vms : [...seen.vms, ...asleep.map((vm) => ({ ...vm, isLastSeen: true }))];
+    const sized = listed.map((vm) => (holdsMemory(vm) ? storedVms.withRestartSize(vm) : vm));
+    // Other caches depend on the identity of the list.
+    const vms = sized.every((vm, at) => vm === listed[at]) ? listed : sized;
     const snapshot = withFabric(
       {
         ...seen,
@@ -108,7 +114,7 @@ export class PlacementFacts {
   /** Keeps the facts current for decisions that cannot wait for them, such as a failover. */
   async watch(signal: AbortSignal): Promise<void> {
     const poll = async (): Promise<void> => {
-      await Promise.all([this.readCaches(), this.readRoutes()]);
+      await Promise.all([this.readCaches(), this.readRoutes(), this.#options.storedVms.read()]);
       this.#privateNetworks.update(this.#options.surveyed());
     };
     await repeat(poll, { clock: this.#options.world.clock, signal, pauseMs: pollMs, onError: () => undefined });

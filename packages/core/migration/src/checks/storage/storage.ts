@@ -73,7 +73,7 @@ function verdictOn(
             what,
             found.kind === "absent" && disk.device === "disk" && disk.isShareable !== true,
           )
-        : mediumFix(facts, what),
+        : mediumFix(facts, what, disk.target),
     };
   if (proof?.opens.known === true && !proof.opens.value)
     return {
@@ -196,6 +196,8 @@ function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = fa
   return mayCopy ? `${shared}, or copy the disk with the migration: --copy-storage full` : shared;
 }
 
-/** Suggests no command that ejects the medium: a guest may run from it, and cloud-init needs it at every start. */
-const mediumFix = ({ vm, target }: MoveFacts, what: string): string =>
-  `copy ${what} to ${target} under the same name; or, if ${vm.name} does not need it, remove it from the running VM and from its stored definition`;
+/** Ejects only a medium that the next start lacks anyway: a guest may run from it, and cloud-init may need it at every start. */
+const mediumFix = ({ vm, source, target, unstoredDisks = [] }: MoveFacts, what: string, drive: string): string =>
+  unstoredDisks.includes(drive)
+    ? `the stored definition lacks this medium. If ${vm.name} no longer reads it, on ${source}: ${commandLine`virsh change-media ${vm.name} ${drive} --eject --live`}`
+    : `copy ${what} to ${target} under the same name; or, if ${vm.name} does not need it, remove it from the running VM and from its stored definition`;

@@ -75,7 +75,7 @@ function Restarts({ restarts, ...conditions }: Pick<FailoverPlan, "restarts"> & 
         { title: "Order", isNumber: true, cell: ({ order }) => order },
         { title: "VM", cell: ({ vm, name }) => <ScreenLink to={`/vms/${vm}`}>{name}</ScreenLink> },
         { title: "Memory", isNumber: true, cell: ({ memoryMiB }) => gibibytes(memoryMiB) },
-        { title: "New host", cell: ({ target }) => target },
+        { title: "New host", cell: ({ target, held }) => (typeof held === "string" ? "–" : target) },
         { title: "Protection", cell: (restart) => <ProtectionCell restart={restart} {...conditions} /> },
       ]}
     />
