@@ -51,11 +51,23 @@ export const hostPortsContract: readonly HostPortsClause[] = [
     },
   },
   {
+    duty: "checksums of firmware files differ with their contents, and a silent host gives none",
+    check: async ({ ports, host, silentHost, folder, images: [one, other] }) => {
+      const paths = [one, other, `${folder}/none`];
+      const sums = valueOf(await present(ports.firmware(host)).checksums(paths, never));
+      demand(typeof sums.get(one) === "string" && sums.get(one) !== sums.get(other), "each content has its checksum");
+      demandEqual(sums.get(`${folder}/none`), null, "the checksum of a missing file");
+      demand(!(await present(ports.firmware(silentHost)).checksums(paths, never)).known, "a silent host is unknown");
+    },
+  },
+  {
     duty: "a marker is found until it is removed, and a missing folder gets none",
     check: async ({ ports, host, folder }) => {
       const files = present(ports.files(host));
       const marker = present(await files.createMarker(folder, never));
       demandEqual((await files.findMarker(marker, never)).isFound, true, "the search for a new marker");
+      const [created] = await files.identify([marker], never);
+      demand(created?.place.kind === "file" && created.place.modifiedS !== undefined, "a marker has a time");
       await files.removeMarker(marker);
       const [removed] = await files.identify([marker], never);
       demandEqual(removed?.place.kind, "absent", "the place of a removed marker");

@@ -147,7 +147,7 @@ describe.skipIf(process.getuid?.() !== 0)("a controller beside other programs", 
       await site.cutPower([host]);
       await site.untilStatus((status) => status.vms.filter(({ phase }) => phase === "held").length === guests.length);
       expect(await findings()).toContain(`critical host-silent ${guests.toSorted().join(" ")}`);
-      expect(await site.trunkline("vm", "start", "job")).toMatchObject({ error: { code: "vm.in-doubt" } });
+      expect(await site.trunkline("vm", "start", "job")).toMatchObject({ error: { code: "vm.no-place" } });
       await site.powerOn([host]);
     });
     expect(await site.hostOf("job")).toBe(host);

@@ -255,7 +255,8 @@ export interface StoredDefinition {
   /** Full libvirt XML with masked passwords. Missing if libvirt does not report whether consoles have a password. */
   readonly xml?: string;
   readonly uefiVariables?: string;
-  readonly hasTpmState?: boolean;
+  /** Path of the state of an emulated TPM. */
+  readonly tpmState?: string | undefined;
 }
 
 export interface EmulatorOffer {

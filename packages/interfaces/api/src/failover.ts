@@ -14,6 +14,12 @@ export const retryBody = z.strictObject({
     .describe(
       "Restarts VMs that the failed host would start as well when it returns. Set this only if you have prevented that.",
     ),
+  acceptOutdated: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Restarts VMs whose host was not observed until it failed. They lose a newer image, UEFI variables or TPM state that only this host knows.",
+    ),
 });
 
 export const leaseBody = z.strictObject({

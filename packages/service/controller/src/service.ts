@@ -276,6 +276,7 @@ export class Service implements ControlPlane {
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
       hasUnreadChange: (vm) => definitions.hasUnreadChange(vm),
+      mayHaveMissed: (vm) => definitions.mayHaveMissed(vm, options.takesOver === true),
     });
     const definitions: VmDefinitions = new VmDefinitions({
       world,

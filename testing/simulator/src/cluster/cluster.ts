@@ -452,6 +452,7 @@ export class SimulatedCluster {
       });
       disks.setNewest(storage.write(this.host(host).spec, path, vm.diskNames.get(target) ?? "", size));
     }
+    for (const path of Object.values(vm.stateFiles ?? {})) storage.writeState(this.host(host).spec, path, btoa(path));
     const firstPath = vm.disks.get(firstDisk)?.path ?? "";
     for (const name of elsewhere(strangersOn)) storage.write(this.host(name).spec, firstPath, `a stranger on ${name}`);
     for (const name of elsewhere(oldDefinitionsOn)) {

@@ -106,6 +106,8 @@ export interface VmSpec {
   readonly snapshots?: number;
   readonly checkpoints?: number;
   readonly hostDevices?: readonly string[];
+  /** Pool with the VM's UEFI variables and TPM state, which live migrations do not move. Default: it has neither. */
+  readonly statePool?: string;
   readonly manager?: string;
   readonly isStopped?: boolean;
   readonly service?: { readonly address: string; readonly echoPort: number };

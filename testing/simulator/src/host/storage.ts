@@ -45,6 +45,12 @@ export class Storage {
     return image;
   }
 
+  /** Writes UEFI variables or TPM state. */
+  writeState(host: Place, path: string, base64: string): void {
+    const file = this.find(host, path) ?? this.write(host, path, "", { format: "raw", capacityBytes: 0, heldBytes: 0 });
+    file.holds = base64;
+  }
+
   find(host: Place, path: string): DiskImage | undefined {
     const place = placeOf(host, path);
     return place === undefined ? undefined : this.#images.get(place);

@@ -35,6 +35,7 @@ export interface Vm {
   disks: DiskRefs;
   readonly cpuModel: string;
   readonly hostDevices: readonly string[];
+  readonly stateFiles: { readonly uefiVariables: string; readonly tpmState: string } | undefined;
   readonly manager: string | undefined;
   readonly address: string | undefined;
 }
@@ -73,10 +74,16 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     disks: new Map(disks.map((disk) => [disk.target, refOf(spec, disk)])),
     cpuModel: spec.cpuModel ?? "qemu64",
     hostDevices: spec.hostDevices ?? [],
+    stateFiles: stateFilesOf(spec),
     manager: spec.manager,
     address: spec.service?.address,
   };
 }
+
+const stateFilesOf = ({ name, statePool }: VmSpec): Vm["stateFiles"] =>
+  statePool === undefined
+    ? undefined
+    : { uefiVariables: `${folderOf(statePool)}/${name}.vars`, tpmState: `${folderOf(statePool)}/${name}.tpm` };
 
 export const isSlow = ({ startMs, exitMs }: Vm): boolean => startMs > 0 || exitMs > 0;
 

@@ -216,6 +216,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
         ...(host.savedMemory.has(vm) ? { hasSavedMemory: true } : {}),
         settings: {},
         xml: definitionXml(known, disks),
+        ...known.stateFiles,
       };
     });
   }

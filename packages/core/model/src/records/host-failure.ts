@@ -46,6 +46,13 @@ const hostFailure = z.object({
     .boolean()
     .optional()
     .describe("The shell, another host or the lease shows that the host runs. Absent: no."),
+  unobserved: z
+    .object({
+      until: timestamp.describe("The host had failed by this time."),
+      vms: z.array(vmIdText).describe("Omits the VMs for which a user has accepted outdated data."),
+    })
+    .optional()
+    .describe("VMs whose changes the controller did not follow until the host failed. Absent: none."),
   why: z.string().nullable().describe("Why the failover is delayed."),
 });
 /** The record of a failed host. It is stored as JSON before any action. */

@@ -15,6 +15,20 @@ export interface BackedUpVm extends KeptDefinition {
   readonly lostInRestart?: readonly string[];
   /** Absent if the VM was never read while it ran. */
   readonly lastRun?: ImagesOfRun | undefined;
+  /** Absent in records of earlier releases. The copy of the UEFI variables is in `uefiVariables`. */
+  readonly stateFiles?: readonly BackedUpState[];
+  /** Copy of the TPM state, in base64. It unlocks disks, so the store seals it, and it must never be shown. */
+  readonly tpmState?: string | undefined;
+}
+
+/** The file with a VM's UEFI variables, or the folder with its TPM state, as the VM's host reported it. */
+export interface BackedUpState extends Pick<BackedUpImage, "image" | "folder"> {
+  readonly kind: "uefi" | "tpm";
+  readonly path: string;
+  /** Checksum right before the copy was read. Null: the path had no data. Absent: unknown. */
+  readonly checksum?: string | null | undefined;
+  /** Why the record has no copy that a restart may use. Absent: it has one, or the VM has no variables yet. */
+  readonly whyNoCopy?: string | undefined;
 }
 
 /** The disk images of a VM, as last read while the VM was running. */

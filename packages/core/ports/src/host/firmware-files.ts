@@ -3,7 +3,8 @@
  *
  * Duty: a write keeps existing files with another content under a different name.
  */
-import type { UefiVariables, VmId } from "@trunkline/model";
+import type { Known } from "@trunkline/migration";
+import type { UefiVariables } from "@trunkline/model";
 
 export type FirmwareReading =
   | { readonly kind: "read"; readonly base64: string }
@@ -14,7 +15,12 @@ export interface FirmwareFiles {
   /** @returns why the file was not written; null on success. */
   writeUefiVariables(variables: UefiVariables, signal: AbortSignal): Promise<string | null>;
   /** Returns an archive that only `writeTpmState` can read. */
-  readTpmState(vm: VmId, signal: AbortSignal): Promise<FirmwareReading>;
+  readTpmState(path: string, signal: AbortSignal): Promise<FirmwareReading>;
   /** @returns why the state was not written; null on success. */
-  writeTpmState(vm: VmId, base64: string, signal: AbortSignal): Promise<string | null>;
+  writeTpmState(path: string, base64: string, signal: AbortSignal): Promise<string | null>;
+  /**
+   * Returns a checksum for each file or folder, with one command. Null: the path is missing or has no data. Omits the
+   * paths that cannot be read. Never rejects.
+   */
+  checksums(paths: readonly string[], signal: AbortSignal): Promise<Known<ReadonlyMap<string, string | null>>>;
 }

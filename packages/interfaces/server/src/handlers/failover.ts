@@ -18,9 +18,9 @@ export function failoverHandlers({ plane }: HandlerContext): HandlersOf<"failove
       note({ isDryRun: body.dryRun });
       return { status: 200, body: await plane.failover.changeLease(name, body, caller.actor, signal) };
     },
-    "failover.retry": async ({ body: { vms, despiteAutostart }, caller }) => ({
+    "failover.retry": async ({ body: { vms, ...consent }, caller }) => ({
       status: 200,
-      body: await plane.failover.retry(vms, despiteAutostart, caller.actor),
+      body: await plane.failover.retry(vms, consent, caller.actor),
     }),
     "failover.cancel": async ({ params: { vm }, caller }) => ({
       status: 200,

@@ -16,7 +16,7 @@ export async function defineVm(connection: Connection, xml: string, signal: Abor
 export async function undefineVm(connection: Connection, host: HostName, vm: VmId, signal: AbortSignal): Promise<void> {
   const { version } = await connection.call("connectGetLibVersion", undefined, { signal });
   const knowsKeepTpm = !isOlder(versionOf(version), firstToKeepTpm);
-  if (!knowsKeepTpm && (await storedDefinitionOf(connection, vm, signal)).hasTpmState === true)
+  if (!knowsKeepTpm && (await storedDefinitionOf(connection, vm, signal)).tpmState !== undefined)
     throw new TrunklineError(
       "host.failed",
       `the definition was not removed, because ${host} would also delete the TPM state of the VM`,

@@ -1,14 +1,16 @@
 /** Reads the definition for the VM's next start, which `virsh … --config` changes. */
 import {
+  attribute,
   domByUuid,
   domainSettings,
+  find,
   listDomainsFlags,
   parseDomain,
   parseXml,
   readReferences,
   xmlFlags,
 } from "@trunkline/libvirt";
-import type { Connection, DomainDescription } from "@trunkline/libvirt";
+import type { Connection, DomainDescription, XmlElement } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
 import type { StoredDefinition } from "@trunkline/ports";
@@ -45,9 +47,13 @@ export async function storedDefinitionOf(
     settings: domainSettings(plain),
     xml: secret?.replaceAll(consolePassword, "$1'*****'"),
     uefiVariables: domain.nvram ?? (await unnamedVariables(domain, async () => await ask(0))),
-    ...(domain.tpm?.backend === "emulator" ? { hasTpmState: true } : {}),
+    ...(domain.tpm?.backend === "emulator" ? { tpmState: tpmPathOf(document, vm) } : {}),
   };
 }
+
+/** Without a source, libvirt uses its folder for system VMs (qemu_conf.c, swtpmStorageDir). */
+const tpmPathOf = (domain: XmlElement, vm: VmId): string =>
+  attribute(find(domain, "devices", "tpm", "backend", "source"), "path") ?? `/var/lib/libvirt/swtpm/${vm}`;
 
 export async function autostartedVms(connection: Connection, signal: AbortSignal): Promise<ReadonlySet<VmId>> {
   const question = { needResults: 1, flags: listDomainsFlags.autostart };

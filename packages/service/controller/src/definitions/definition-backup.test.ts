@@ -231,22 +231,6 @@ test("stored definitions of a silent host are kept forever, and removed VMs of a
   expect(await store.definitions.list()).toEqual([]);
 });
 
-test("UEFI variables are stored if they can be read, and data that exists only on the host is listed", async () => {
-  const round = await opened();
-  const stored = { uefiVariables: "/var/lib/libvirt/qemu/nvram/web_VARS.fd" };
-  await round({ stored });
-  expect(await store.definitions.find(web)).toMatchObject({
-    uefiVariables: { path: stored.uefiVariables, base64: "QUJD" },
-    lacks: [],
-  });
-  const refused = { status: 1, stderr: "base64: web_VARS.fd: Permission denied" };
-  await round({ at: readMs + 2 * hour, stored: { ...stored, hasTpmState: true }, shell: refused });
-  expect((await store.definitions.find(web))?.lacks).toEqual([
-    expect.stringContaining("the VM's UEFI variables are only on h1: base64: web_VARS.fd: Permission denied"),
-    "the VM's TPM state is only on h1",
-  ]);
-});
-
 test("a VM whose definition cannot be read does not block other VMs", async () => {
   store = await openStore({ path: ":memory:", clock: frozenClock });
   const vms = [1, 2, 3].map((number) => ({

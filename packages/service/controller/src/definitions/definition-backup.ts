@@ -28,6 +28,7 @@ import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
 import { ImagePoll } from "./image-poll.ts";
+import { StatePoll } from "./state-poll.ts";
 import { imagesOfRun } from "./images-of-run.ts";
 import { repeat, sharedLimits, momentOf } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
@@ -44,6 +45,8 @@ const limits = {
   imagePollMs: 5_000,
   /** Lengthens that interval in large clusters, because each VM may take one call. */
   imagePollMsPerVm: 10,
+  /** Interval between checksums of local UEFI variables and TPM state. */
+  statePollMs: 15_000,
   /** Timeout for a definition on another host. It must leave time to finish the read of the VM's own one. */
   otherCopyMs: 2_000,
   definitionHostsAtOnce: 4,
@@ -65,6 +68,7 @@ export class DefinitionBackup {
   readonly #store: Definitions;
   readonly #folders: SharedFolders;
   readonly #imagePoll: ImagePoll;
+  readonly #statePoll: StatePoll;
   readonly #lostWith: (vm: VmId) => HostName | undefined;
   readonly #pending: PendingChanges;
   readonly second: SecondDefinitions;
@@ -74,6 +78,8 @@ export class DefinitionBackup {
   readonly #silent = new Set<VmId>();
   /** VMs whose definition this process has read. Earlier changes may have been missed. */
   readonly #read = new Set<VmId>();
+  /** Like `#read`, but a VM stays in it while its next read is due. */
+  readonly #followed = new Set<VmId>();
   /** VMs whose definition must be read again, with the number of the last event from each host. */
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
   /** The number of the last event that asked for another read of a VM. */
@@ -111,6 +117,7 @@ export class DefinitionBackup {
     this.#lostWith = lostWith;
     this.#folders = new SharedFolders(world, store);
     this.#imagePoll = new ImagePoll(world);
+    this.#statePoll = new StatePoll(world);
     this.#pending = pending;
     this.second = second;
   }
@@ -151,6 +158,26 @@ export class DefinitionBackup {
         ? Math.max(limits.imagePollMs, snapshot().vms.length * limits.imagePollMsPerVm)
         : controllerLimits.definitionRoundMs;
     await repeat(poll, { clock: this.#world.clock, signal, pauseMs, isLater: true, onError });
+  }
+
+  /** Reads a VM again when its UEFI variables or TPM state have changed. @param isWanted as for `watchImages`. */
+  async watchStates(
+    snapshot: () => Snapshot,
+    isWanted: () => boolean,
+    onError: (error: unknown) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.#world;
+    const poll = async (own: AbortSignal): Promise<void> => {
+      const ask = async (host: HostName, vms: readonly VmObservation[]): Promise<void> => {
+        const ids = vms.map(({ id }) => id);
+        for (const vm of await this.#statePoll.changed(host, ids, own)) this.#readAgain(vm);
+      };
+      const watched = snapshot().vms.filter((vm) => !vm.isLastSeen && this.#statePoll.watches(vm));
+      await askHosts(watched, { hostsAtOnce: limits.definitionHostsAtOnce, clock }, ask, own);
+    };
+    const pauseMs = (): number => (isWanted() ? limits.statePollMs : controllerLimits.definitionRoundMs);
+    await repeat(async () => await withOwnSignal(signal, poll), { clock, signal, pauseMs, isLater: true, onError });
   }
 
   /**
@@ -195,9 +222,21 @@ export class DefinitionBackup {
   }
 
   /** True if the VM could not restart elsewhere should its host fail now. */
-  hasUnreadChange({ id, host }: VmObservation): boolean {
+  hasUnreadChange(vm: VmObservation): boolean {
+    return this.#hasUnreadDefinition(vm) || this.#statePoll.isOutdated(vm.id);
+  }
+
+  #hasUnreadDefinition({ id, host }: VmObservation): boolean {
     // A migration causes events on both hosts, but changes no definition.
     return this.#changed.get(id)?.has(host) === true && this.#entries?.get(id)?.host === host;
+  }
+
+  /**
+   * True if the stored record may lack a change that is older than the last polls.
+   * @param takesOver the previous leader has followed the VMs until this process began to lead.
+   */
+  mayHaveMissed(vm: VmId, takesOver: boolean): boolean {
+    return this.#statePoll.isOutdated(vm) || !(takesOver || this.#followed.has(vm));
   }
 
   disksOf(vm: VmId): readonly VmDisk[] {
@@ -256,6 +295,8 @@ export class DefinitionBackup {
     for (const { vm } of gone) {
       entries.delete(vm);
       this.#autostarted.delete(vm);
+      this.#followed.delete(vm);
+      this.#statePoll.forget(vm);
     }
     if (due.length > 0) await findSecond();
     await this.#folders.round(up, signal);
@@ -410,7 +451,7 @@ export class DefinitionBackup {
       const kept = await this.#readVm(vm, bounded).catch(() => null);
       if (kept === null) {
         this.#silent.add(vm.id);
-        if (this.hasUnreadChange(vm) && !signal.aborted)
+        if (this.#hasUnreadDefinition(vm) && !signal.aborted)
           await this.#record(vm.id, host, "the VM's definition has changed");
         break;
       }
@@ -428,6 +469,8 @@ export class DefinitionBackup {
     for (const kept of read) {
       const { vm, name, readAt } = kept;
       this.#folders.note(kept);
+      this.#statePoll.note(kept);
+      this.#followed.add(vm);
       this.#departed.delete(vm);
       if (kept.isAutostarted) this.#autostarted.add(vm);
       else this.#autostarted.delete(vm);
@@ -468,8 +511,9 @@ export class DefinitionBackup {
       ...lostInRestart(parts),
       ...(parts.snapshots.known ? [] : [`the VM's snapshots are not listed after a restart: ${parts.snapshots.why}`]),
     ];
+    const before = async (): Promise<BackedUpVm | undefined> => await this.#store.find(vm.id);
     return {
-      ...(await backupOf(this.#world, vm, { ...stored, xml: stored.xml }, signal)),
+      ...(await backupOf(this.#world, vm, { ...stored, xml: stored.xml }, before, signal)),
       description,
       disks,
       lastRun: await this.#lastRunOf(vm.id, running, description, signal),

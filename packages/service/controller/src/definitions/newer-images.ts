@@ -24,6 +24,7 @@ import { nameOf, pathOf } from "../facts/disks/disk-identity.ts";
 import { isLocalType } from "../facts/disks/disk-place.ts";
 import { folderOf } from "../facts/disks/identify-files.ts";
 import { namesIn, writtenDisks } from "./images-of-run.ts";
+import { UnobservedChanges } from "./unobserved-changes.ts";
 
 const limits = {
   /** An overlay can be this much older than its backing file, because QEMU flushes that file during the snapshot. */
@@ -44,6 +45,7 @@ export interface PlannedStart {
 
 /** One search reads each folder only once, for all VMs. Use a new one right before a start. */
 export class NewerImageSearch {
+  readonly unobserved: UnobservedChanges;
   readonly #world: ImageWorld;
   readonly #overlays = new Map<string, Promise<Known<readonly Overlay[]>>>();
   readonly #backingInodes = new Map<string, Promise<Known<ReadonlyMap<string, Inode>>>>();
@@ -52,6 +54,7 @@ export class NewerImageSearch {
 
   constructor(world: ImageWorld) {
     this.#world = world;
+    this.unobserved = new UnobservedChanges(world);
   }
 
   /** @returns null if nothing points to a newer image. @throws host.unreachable, host.failed. */

@@ -1,14 +1,27 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { isAtRest } from "@trunkline/migration";
 import type { MoveState, PlannedRenames } from "@trunkline/migration";
-import { TrunklineError, isBefore } from "@trunkline/model";
-import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot, Timeline } from "@trunkline/model";
-import { sharedLimits, timelineOf } from "@trunkline/ports";
-import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
+import { TrunklineError, assert, isBefore, renamedVm } from "@trunkline/model";
+import type {
+  HostName,
+  KeptDefinition,
+  BackedUpState,
+  BackedUpVm,
+  Snapshot,
+  VmId,
+  VmSnapshot,
+  Timeline,
+} from "@trunkline/model";
+import { noShell, sharedLimits, timelineOf } from "@trunkline/ports";
+import type { Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { renamedSnapshot } from "./carried-snapshots.ts";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
-import { proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
+import { findBackedUpState, proveBackedUpDisks } from "../facts/disks/backed-up-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
+import { copyOf, isOnShare, stateFilesOf, stateNames, stateUse } from "./judge-state.ts";
+import type { NewerImageSearch } from "./newer-images.ts";
+import type { UnobservedRun } from "./unobserved-changes.ts";
+import { writeVmFiles } from "./vm-files.ts";
 import { withNewPasswords } from "./new-passwords.ts";
 import { readRenamesOfBackup } from "../facts/read-renames.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -109,7 +122,40 @@ export const backupOn = async (
   signal: AbortSignal,
 ): Promise<BackupOnHost> => ({ kept, target, ...(await readRenamesOfBackup(world, kept, { target }, signal)) });
 
+export interface BackupCheck {
+  readonly backup: BackupOnHost;
+  readonly snapshot: Snapshot;
+  readonly search: NewerImageSearch;
+  readonly unobserved: UnobservedRun | undefined;
+}
+
+/**
+ * Decides whether the target would start the VM with its own and newest images, UEFI variables and TPM state. Plans,
+ * restarts and `vm start` all ask here.
+ * @throws host.unreachable, host.failed.
+ */
 export async function whyNotOnTarget(
+  options: StartFromBackupOptions,
+  { backup, snapshot, search, unobserved }: BackupCheck,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const { kept, target, renames } = backup;
+  const [ofDisks, state] = await Promise.all([
+    whyNotItsImages(options, backup, signal),
+    copiedState(options, backup, signal),
+  ]);
+  if (ofDisks !== null) return ofDisks;
+  if (typeof state === "string") return state;
+  const definition = kept.description && renamedVm(kept.description, renames);
+  const copied = state.map(({ kind }) => stateNames[kind]);
+  return (
+    (definition && (await search.whyOutdated({ host: target, definition, kept, renames, snapshot }, signal))) ??
+    (unobserved && (await search.unobserved.whyNeedsConsent({ ...backup, copied }, unobserved, signal))) ??
+    null
+  );
+}
+
+async function whyNotItsImages(
   { world, store: { definitions } }: StartFromBackupOptions,
   { kept, target, renames, checks }: BackupOnHost,
   signal: AbortSignal,
@@ -132,12 +178,13 @@ export async function whyNotOnTarget(
  */
 export async function defineFromBackup(
   { world, store }: StartFromBackupOptions,
-  { kept, target, renames }: BackupOnHost,
+  backup: BackupOnHost,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const { kept, target, renames } = backup;
   const hypervisor = world.hypervisor(target);
   const before = await storeReplaced({ world, store }, kept, target, signal);
-  await putVariables(world.firmware(target), target, kept, signal);
+  await restoreState({ world, store }, backup, signal);
   await hypervisor.define(withNewPasswords(kept.xml, world.random), signal, renames);
   if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
   const snapshots = kept.snapshots?.map((snapshot) => renamedSnapshot(snapshot, renames));
@@ -206,17 +253,67 @@ export async function storeReplaced(
   return found;
 }
 
-/** @throws host.failed, host.unreachable. */
-async function putVariables(
-  firmware: FirmwareFiles | undefined,
-  host: HostName,
-  { name, uefiVariables }: KeptDefinition,
+/** Writes the copies of local UEFI variables and TPM state. @throws host.failed, host.unreachable. */
+async function restoreState(options: StartFromBackupOptions, backup: BackupOnHost, signal: AbortSignal): Promise<void> {
+  const { world } = options;
+  const { kept, target } = backup;
+  const copied = await copiedState(options, backup, signal);
+  if (typeof copied === "string") throw new TrunklineError("host.failed", copied);
+  if (copied.length === 0) return;
+  // An earlier request may have started the VM since.
+  const state = await world.hypervisor(target).domainState(kept.vm, signal);
+  if (state.kind === "unreachable") throw new TrunklineError("host.unreachable", state.why);
+  if (state.kind === "present" && state.power !== "shutoff")
+    throw new TrunklineError("host.failed", `${kept.name} is already active on ${target}`);
+  for (const file of copied) {
+    const base64 = copyOf(kept, file);
+    assert(base64 !== undefined, "only state with a copy is restored");
+    const copy = { path: file.path, base64 };
+    await writeVmFiles(world, target, file.kind === "tpm" ? { tpmState: copy } : { uefiVariables: copy }, signal);
+  }
+}
+
+/** Returns the state that the target must get from the store, or why the target cannot get all state. */
+async function copiedState(
+  { world, store }: StartFromBackupOptions,
+  { kept, target }: BackupOnHost,
   signal: AbortSignal,
-): Promise<void> {
-  if (uefiVariables === null) return;
-  const refused = (why: string): TrunklineError =>
-    new TrunklineError("host.failed", `could not copy the UEFI variables of ${name} to ${host}: ${why}`);
-  if (firmware === undefined) throw refused("the inventory contains no shell for this host");
-  const why = await firmware.writeUefiVariables(uefiVariables, signal);
-  if (why !== null) throw refused(why);
+): Promise<readonly BackedUpState[] | string> {
+  const states = stateFilesOf(kept);
+  if (states.length === 0) return [];
+  const firmware = world.firmware(target);
+  if (firmware === undefined) return `${target} cannot get the VM's UEFI variables or TPM state: ${noShell}`;
+  const question = { hosts: [kept.host, target], proofs: await store.definitions.folderProofs() } as const;
+  const uses = await Promise.all(
+    states.map(async (state) => {
+      const [found, sums] = await Promise.all([
+        findBackedUpState(world.files(target), state, question, signal),
+        firmware.checksums([state.path], signal),
+      ]);
+      return stateUse(kept, state, { ...found, target, checksum: sums.known ? sums.value.get(state.path) : undefined });
+    }),
+  );
+  return uses.find((use) => use.kind === "held")?.why ?? states.filter((_, at) => uses[at]?.kind === "copy");
+}
+
+/**
+ * Checks a start from the host's own definition. libvirt would create an empty TPM, for example while the shared folder
+ * is not mounted yet.
+ */
+export async function whyEmptyTpm(
+  world: Pick<World, "firmware">,
+  host: HostName,
+  { tpmState: path }: StoredDefinition,
+  kept: BackedUpVm | undefined,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const before = kept?.stateFiles?.find((file) => file.kind === "tpm" && file.path === path);
+  if (before === undefined || (typeof before.checksum !== "string" && !isOnShare(before))) return null;
+  const sums = await world.firmware(host)?.checksums([before.path], signal);
+  const checksum = sums?.known === true ? sums.value.get(before.path) : undefined;
+  if (checksum === null) return `${host} does not find the VM's TPM state in ${before.path}`;
+  // The files of a share may be closed to the login, which can still see that they are missing.
+  return checksum === undefined && before.checksum !== undefined
+    ? `could not check whether ${host} has the VM's TPM state in ${before.path}`
+    : null;
 }

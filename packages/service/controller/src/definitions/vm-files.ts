@@ -9,8 +9,8 @@ import type { DefinitionMove, FirmwareFiles, FirmwareReading, World } from "@tru
 
 export interface VmFiles {
   readonly uefiVariables?: UefiVariables;
-  /** An archive with the state of the VM's TPM, in base64. */
-  readonly tpmState?: string;
+  /** An archive with the state of the VM's TPM. */
+  readonly tpmState?: { readonly path: string; readonly base64: string };
 }
 
 type FileWorld = Pick<World, "hypervisor" | "firmware">;
@@ -18,11 +18,12 @@ type FileWorld = Pick<World, "hypervisor" | "firmware">;
 /** @throws host.failed if a file exists but cannot be read; host.unreachable. */
 export async function readVmFiles(world: FileWorld, host: HostName, vm: VmId, signal: AbortSignal): Promise<VmFiles> {
   const stored = await world.hypervisor(host).storedDefinition(vm, signal);
-  const tpmState =
-    stored?.hasTpmState === true ? await firmwareOf(world, host, "read").readTpmState(vm, signal) : undefined;
+  const path = stored?.tpmState;
+  const tpm = path === undefined ? undefined : await firmwareOf(world, host, "read").readTpmState(path, signal);
+  const base64 = contentOf(host, tpm);
   return {
     uefiVariables: await variablesAt(world, host, stored?.uefiVariables, signal),
-    tpmState: contentOf(host, tpmState),
+    tpmState: path === undefined || base64 === undefined ? undefined : { path, base64 },
   };
 }
 
@@ -68,7 +69,7 @@ export async function copyUefiVariables(
   // The hosts may share the file, in a folder in which root cannot write.
   const there = await firmwareOf(world, target, "write").readUefiVariables(uefiVariables.path, signal);
   if (there.kind !== "read" || there.base64 !== uefiVariables.base64)
-    await writeVmFiles(world, target, vm, { uefiVariables }, signal);
+    await writeVmFiles(world, target, { uefiVariables }, signal);
 }
 
 /** Moves the definition of a VM that is off, with its files. @throws host.failed, host.unreachable. */
@@ -79,17 +80,16 @@ export async function moveDefinitionWithFiles(
   signal: AbortSignal,
 ): Promise<void> {
   const files = await readVmFiles(world, source, vm.id, signal);
-  await writeVmFiles(world, target, vm.id, files, signal);
+  await writeVmFiles(world, target, files, signal);
   await world.moveDefinition(source, target, vm, signal);
   // libvirt has removed the TPM state of the source, which may be in a folder that both hosts share.
-  await writeVmFiles(world, target, vm.id, files, signal);
+  await writeVmFiles(world, target, files, signal);
 }
 
 /** Keeps existing files with another content under a different name. @throws host.failed, host.unreachable. */
-async function writeVmFiles(
+export async function writeVmFiles(
   world: FileWorld,
   host: HostName,
-  vm: VmId,
   { uefiVariables, tpmState }: VmFiles,
   signal: AbortSignal,
 ): Promise<void> {
@@ -97,7 +97,7 @@ async function writeVmFiles(
   const firmware = firmwareOf(world, host, "write");
   const why =
     (uefiVariables === undefined ? null : await firmware.writeUefiVariables(uefiVariables, signal)) ??
-    (tpmState === undefined ? null : await firmware.writeTpmState(vm, tpmState, signal));
+    (tpmState === undefined ? null : await firmware.writeTpmState(tpmState.path, tpmState.base64, signal));
   if (why !== null) throw failed("write", host, why);
 }
 

@@ -1,4 +1,4 @@
-import type { FailoverAutomation, HostName, Snapshot, VmObservation } from "@trunkline/model";
+import type { FailoverAutomation, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { ServiceLog, Store } from "@trunkline/ports";
 import type { StoredVms } from "../definitions/stored-vms.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
@@ -44,6 +44,8 @@ export interface FailoverOptions {
   readonly storeProblem: () => string | undefined;
   /** True if the VM's definition has changed since it was stored. */
   readonly hasUnreadChange: (vm: VmObservation) => boolean;
+  /** True if the controller has not followed the changes of the VM's images and state until now. */
+  readonly mayHaveMissed: (vm: VmId) => boolean;
   readonly wakeFor: WakeFor;
   /** False for a single command, which does not watch the cluster. */
   readonly outlivesProcess: boolean;

@@ -9,6 +9,7 @@ import { withKnowledge } from "../knowledge/knowledge.ts";
 import { never, phasesOf, web1 } from "./failover.fixture.ts";
 import { LastSeenTracker } from "./last-seen-tracker.ts";
 import { whyNotRestart } from "./start-elsewhere.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
 
 const h1 = hostName("h1");
 const alarmsOf = async ({ alarms }: Service, kind: string) =>
@@ -231,7 +232,7 @@ it.each([
   },
 );
 
-it.each([[["the VM's TPM state is only on h1"]], [[]]])(
+it.each([[["the VM's saved memory is only on h1"]], [[]]])(
   "after the target of a broken migration is back, a VM that lacks %j starts only where it is complete",
   async (lacks) => {
     await phasesOf(async ({ cluster, store, world, service }) => {
@@ -246,6 +247,7 @@ it.each([[["the VM's TPM state is only on h1"]], [[]]])(
         store,
         seen,
         guard: service.failover.guard,
+        intents: { failures: new Map() } as unknown as CurrentIntents,
         snapshot: () => service.cluster.own(),
       };
       const whyNotOn = async (target: string): Promise<string | null> =>
@@ -302,7 +304,7 @@ it("after a restore, a VM that no longer runs waits for a person", async () => {
     });
     await clock.sleep(60_000, never);
     expect([cluster.runningOn("web1"), await alarmsOf(service, "vm-not-restarted")]).toMatchObject([[], [{}]]);
-    await service.failover.retry(["web1"], false, "ann");
+    await service.failover.retry(["web1"], {}, "ann");
     await clock.sleep(30_000, never);
     expect(cluster.runningOn("web1")).toEqual([h1]);
   });

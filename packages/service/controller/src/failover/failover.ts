@@ -31,7 +31,10 @@ import type {
   VmAudit,
   VmId,
   VmObservation,
+  VmRestart,
 } from "@trunkline/model";
+import { unobservedRunOf } from "../definitions/unobserved-changes.ts";
+import type { UnobservedRun } from "../definitions/unobserved-changes.ts";
 import { AuditWatch } from "./audit/audit-watch.ts";
 import { OpenDisks } from "./audit/open-disks.ts";
 import { StartGuard } from "./audit/start-guard.ts";
@@ -40,7 +43,7 @@ import { HostStarters } from "./host-starters.ts";
 import { observationOf } from "./last-seen.ts";
 import { ran } from "./stops.ts";
 import { ranksOf } from "./restart-order.ts";
-import type { FailoverPlane, LeaseChange } from "../plane/control-plane.ts";
+import type { FailoverPlane, LeaseChange, RetryConsent } from "../plane/control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import { GuestMonitor } from "./guest-monitor.ts";
@@ -294,6 +297,16 @@ export class Failover implements FailoverPlane {
     return this.lostWith(vm) ?? (isOpen || last.isMissing === true ? last.host : undefined);
   }
 
+  /** Returns the open restart of a VM whose host is proven off. */
+  waitingRestart(vm: VmId): VmRestart | undefined {
+    const restart = this.#options.intents.restarts.get(vm);
+    return restart !== undefined && restart.phase !== "running" && this.isOff(restart.from) ? restart : undefined;
+  }
+
+  unobservedRun(vm: VmId, host: HostName): UnobservedRun | undefined {
+    return unobservedRunOf(vm, [this.#options.intents.failures.get(host)]);
+  }
+
   async whyHeld(vm: VmId, from: HostName): Promise<string | null> {
     return await whyHeld({ ...this.#options, seen: this.#seen, starters: this.#starters }, { vm, from });
   }
@@ -358,9 +371,10 @@ export class Failover implements FailoverPlane {
   }
 
   /** @throws vm.unknown, store.failed. */
-  async retry(vms: readonly string[], despiteAutostart: boolean, actor: string): Promise<FailoverStatus> {
-    this.#options.log.info(`${actor} retries the restart of ${vms.join(", ")}`);
-    await this.#vms.retry(vms, despiteAutostart);
+  async retry(vms: readonly string[], consent: RetryConsent, actor: string): Promise<FailoverStatus> {
+    const accepts = consent.acceptOutdated === true ? ", and accepts outdated data" : "";
+    this.#options.log.info(`${actor} retries the restart of ${vms.join(", ")}${accepts}`);
+    await this.#vms.retry(vms, consent);
     return this.status();
   }
 

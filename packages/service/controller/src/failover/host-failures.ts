@@ -38,6 +38,7 @@ import type { FencingDryRun } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 import { Witnesses } from "./witnesses.ts";
 import { failoverLimits } from "./limits.ts";
+import { endsUnobservedRun, runsUnobserved, withUnobserved } from "./unobserved-vms.ts";
 import { lostWithHost, ran } from "./stops.ts";
 
 const limits = {
@@ -106,7 +107,9 @@ export class HostFailures {
     const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
     for (const failure of intents.failures.all())
       if (known.has(failure.host)) {
-        const resumed = resumedFailure(failure, world.clock.timestamp());
+        const at = world.clock.timestamp();
+        const missed = runsUnobserved(failure) ? this.#vmsOf(failure) : [];
+        const resumed = withUnobserved(resumedFailure(failure, at), missed, at);
         // The host may have returned while no controller ran, so the old confirmation is invalid.
         await intents.failures.put(up.has(failure.host) ? { ...resumed, proof: null } : resumed);
       } else await intents.failures.remove(failure.host);
@@ -244,7 +247,14 @@ export class HostFailures {
     const moving = moves.unfinished.admitted().filter(({ source, target }) => source === host || target === host);
     const own = lostWithHost(seen.on(host)).filter((vm) => otherManager(vm, world.inventory) === undefined);
     const vms = [...new Set([...own.map(({ id }) => id), ...moving.map(({ vm }) => vm)])];
-    return beginFailure({ host, vms, isPowerTrusted: this.#power.isTrusted(host) }, world.clock.timestamp());
+    const at = world.clock.timestamp();
+    const failure = beginFailure({ host, vms, isPowerTrusted: this.#power.isTrusted(host) }, at);
+    return withUnobserved(failure, this.#vmsOf(failure).filter(this.#options.mayHaveMissed), at);
+  }
+
+  /** Includes stopped VMs, because somebody may have started them unobserved. */
+  #vmsOf({ host, vms }: HostFailure): readonly VmId[] {
+    return [...vms, ...this.#options.seen.on(host).map(({ id }) => id)];
   }
 
   async #step(host: HostName, signal: AbortSignal): Promise<AfterStep> {
@@ -413,7 +423,10 @@ export class HostFailures {
   }
 
   async #put(failure: HostFailure): Promise<void> {
-    await this.#options.intents.failures.put(failure);
+    const { intents, world } = this.#options;
+    const [before, now] = [intents.failures.get(failure.host), momentOf(world.clock)];
+    const missed = before !== undefined && endsUnobservedRun(before, failure, now) ? this.#vmsOf(failure) : [];
+    await intents.failures.put(withUnobserved(failure, missed, now.at));
     if (failure.phase !== "fencing") this.#given.delete(failure.host);
   }
 }

@@ -11,7 +11,7 @@ import { untilSilent } from "../knowledge/silent-hosts.ts";
 
 export type RestartChecksOptions = Pick<
   VmRestartsOptions,
-  "world" | "store" | "seen" | "snapshot" | "startVerdicts" | "guard"
+  "world" | "store" | "seen" | "snapshot" | "startVerdicts" | "guard" | "intents"
 >;
 
 /** Checks that the placement does for all VMs together. */

@@ -1,5 +1,5 @@
 /** Starts a VM of a failed host on another host from its stored definition. */
-import { TrunklineError, commandLine, isStorageLocked, messageOf, renamedVm } from "@trunkline/model";
+import { TrunklineError, commandLine, isStorageLocked, messageOf } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm, LastSeenVm, VmId, VmRestart } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
 import { savedMemoryText } from "../definitions/backup-record.ts";
@@ -8,6 +8,7 @@ import {
   backupOn,
   defineFromBackup,
   undefineCopy,
+  whyEmptyTpm,
   whyNotElsewhere,
   whyNotOnTarget,
 } from "../definitions/start-from-backup.ts";
@@ -16,6 +17,8 @@ import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
+import { statesOnlyAtHome } from "../definitions/judge-state.ts";
+import { unobservedRunOf } from "../definitions/unobserved-changes.ts";
 import { writtenInBackup } from "./audit/open-disks.ts";
 import type { StartGuard } from "./audit/start-guard.ts";
 import { duplicateRisk } from "./host-starters.ts";
@@ -42,7 +45,8 @@ export async function whyHeld(
 ): Promise<string | null> {
   const kept = await findDefinitionBackup(store, vm);
   if (kept === undefined) return noDefinition;
-  if (kept.lacks.length > 0) return kept.lacks.join("; ");
+  const lacks = [...kept.lacks, ...statesOnlyAtHome(kept)];
+  if (lacks.length > 0) return lacks.join("; ");
   // The host may have gone down before the definition was read again.
   const known = seen.get(vm);
   if (known?.stop !== undefined && known.reason === "saved") return savedMemoryText(known.host);
@@ -137,13 +141,13 @@ export const isHome = ({ seen }: Pick<VmRestartsOptions, "seen">, { vm, from, ta
  * @throws host.unreachable, host.failed.
  */
 export async function whyNotRestart(
-  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "guard">,
+  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "guard" | "intents">,
   question: RestartQuestion,
   search: NewerImageSearch,
   signal: AbortSignal,
   found?: BackupOnHost,
 ): Promise<string | null> {
-  const { world, store, seen, guard } = options;
+  const { world, store, seen, guard, intents } = options;
   const { vm, from, target, oldCopies } = question;
   const known = seen.get(vm);
   if (known?.isUnverified === true && !known.startsWithHost) return unverifiedText(known.name);
@@ -154,6 +158,7 @@ export async function whyNotRestart(
   const own = isHome(options, question) ? await world.hypervisor(target).storedDefinition(vm, bounded) : undefined;
   if (own !== undefined)
     return (
+      (await whyEmptyTpm(world, target, own, kept, bounded)) ??
       (await search.whyOutdated({ ...start, definition: own.description }, signal)) ??
       (await guard.whyNot(await guard.writerOn(target, own.description, bounded), signal))
     );
@@ -166,12 +171,11 @@ export async function whyNotRestart(
       target === kept.host && (await world.hypervisor(target).storedDefinition(vm, bounded)) !== undefined;
     if (!hasThem) return kept.lacks.join("; ");
   }
+  const lastHost = known?.host ?? from;
+  const unobserved = unobservedRunOf(vm, [intents.failures.get(from), intents.failures.get(lastHost)]);
   return (
-    (await whyNotElsewhere({ store, world }, kept, known?.host ?? from, oldCopies)) ??
-    (await whyNotOnTarget(options, backup, signal)) ??
-    (kept.description === undefined
-      ? noDefinition
-      : await search.whyOutdated({ ...start, definition: renamedVm(kept.description, backup.renames) }, signal)) ??
+    (await whyNotElsewhere({ store, world }, kept, lastHost, oldCopies)) ??
+    (await whyNotOnTarget(options, { backup, search, unobserved, snapshot: start.snapshot }, signal)) ??
     // The target is proven to have the disks that the last host has identified.
     (await guard.whyNot({ vm, name: kept.name, host: kept.host, disks: writtenInBackup(kept) }, signal))
   );

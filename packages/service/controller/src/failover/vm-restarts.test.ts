@@ -138,7 +138,7 @@ it("a restart that was given up is tried again at once on request", async () => 
     isBroken = false;
     await clock.sleep(60_000, never);
     expect(cluster.runningOn("web1")).toEqual([]);
-    expect((await failover.retry(["web*"], false, "ann")).vms).toMatchObject([{ phase: "lost", tries: [] }]);
+    expect((await failover.retry(["web*"], {}, "ann")).vms).toMatchObject([{ phase: "lost", tries: [] }]);
     await clock.sleep(10_000, never);
     expect(cluster.runningOn("web1")).toHaveLength(1);
     await expect(failover.cancel("web1", "ann")).rejects.toMatchObject({ code: "vm.running" });
@@ -154,16 +154,18 @@ it("a VM that its failed host would start at boot is restarted only after a pers
       await clock.sleep(60_000, never);
       await failover.confirmOff(h1, "ann", false, never);
       await clock.sleep(30_000, never);
-      const [held] = (await failover.retry(["web1"], false, "ann")).vms;
+      const [held] = (await failover.retry(["web1"], {}, "ann")).vms;
       expect(held).toMatchObject({
         phase: "held",
         why: expect.stringContaining("failover retry web1 --despite-autostart"),
       });
-      await expect(failover.retry(["web1", "web9"], true, "ann")).rejects.toMatchObject({ code: "vm.unknown" });
+      await expect(failover.retry(["web1", "web9"], { despiteAutostart: true }, "ann")).rejects.toMatchObject({
+        code: "vm.unknown",
+      });
       await clock.sleep(30_000, never);
       expect(cluster.runningOn("web1")).toEqual([]);
       host.autostarted.clear();
-      await failover.retry(["web1"], true, "ann");
+      await failover.retry(["web1"], { despiteAutostart: true }, "ann");
       await clock.sleep(30_000, never);
       expect(cluster.runningOn("web1")).toHaveLength(1);
       cluster.turnOn("h1");

@@ -41,6 +41,8 @@ import { failoverLimits } from "./limits.ts";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
 import { homeOf, homeTurns, unreadHostOf } from "./home-starts.ts";
 import type { HomeTurn } from "./home-starts.ts";
+import { withoutUnobserved } from "./unobserved-vms.ts";
+import type { RetryConsent } from "../plane/control-plane.ts";
 import { isKnown, isMoving, isRunning, runningOn, stateOn } from "./vm-whereabouts.ts";
 
 export const nothingKnown = "the controller has no data about the VM";
@@ -149,8 +151,21 @@ export class VmRestarts {
     return this.#all().filter((restart) => restart.from === host && isWaiting(restart)).length;
   }
 
-  async retry(wanted: readonly string[], despiteAutostart: boolean): Promise<void> {
-    const restarts = new Set(wanted.flatMap((name) => this.#named(name)));
+  async retry(wanted: readonly string[], { despiteAutostart = false, acceptOutdated }: RetryConsent): Promise<void> {
+    const { intents, seen } = this.#options;
+    // A VM that was off has no restart, but its start needs the same consent.
+    const unobserved = intents.failures.all().flatMap((failure) => failure.unobserved?.vms ?? []);
+    const acceptedBy = (name: string): readonly VmId[] =>
+      acceptOutdated === true
+        ? unobserved.filter((vm) => vm === name || isNamed(seen.get(vm)?.name ?? "", [name]))
+        : [];
+    const restarts = new Set(
+      wanted.flatMap((name) => (acceptedBy(name).length > 0 ? this.#matching(name) : this.#named(name))),
+    );
+    const accepted = new Set(wanted.flatMap(acceptedBy));
+    for (const failure of intents.failures.all())
+      if (failure.unobserved?.vms.some((vm) => accepted.has(vm)) === true)
+        await intents.failures.put(withoutUnobserved(failure, accepted));
     const at = this.#options.world.clock.timestamp();
     for (const restart of restarts) {
       const known = this.#options.seen.get(restart.vm);
@@ -223,8 +238,12 @@ export class VmRestarts {
     throw new TrunklineError("vm.ambiguous", `several VMs match "${wanted}": ${restart.vm}, ${other.vm}`);
   }
 
+  #matching(wanted: string): readonly VmRestart[] {
+    return this.#all().filter(({ vm, name }) => vm === wanted || isNamed(name, [wanted]));
+  }
+
   #named(wanted: string): readonly [VmRestart, ...VmRestart[]] {
-    const [restart, ...others] = this.#all().filter(({ vm, name }) => vm === wanted || isNamed(name, [wanted]));
+    const [restart, ...others] = this.#matching(wanted);
     if (restart !== undefined) return [restart, ...others];
     throw new TrunklineError("vm.unknown", `no VM "${wanted}" of a failed host is waiting for a restart`, {
       hint: "List the waiting VMs with: trunkline failover status",

@@ -229,6 +229,13 @@ export interface LeaseChange {
   readonly dryRun: boolean;
 }
 
+export interface RetryConsent {
+  /** The failed host will not start the VMs as well. */
+  readonly despiteAutostart?: boolean;
+  /** The VMs may lose the changes of images, UEFI variables and TPM state that the controller has missed. */
+  readonly acceptOutdated?: boolean;
+}
+
 export interface FailoverPlane {
   status(): FailoverStatus;
   /** Like `status`, but first waits a few seconds for restart plans that match the present cluster. */
@@ -256,10 +263,9 @@ export interface FailoverPlane {
   /**
    * Tries again to restart VMs of failed hosts. Hosts on which an earlier attempt failed are included.
    * @param vms names or UUIDs; `*` matches any text.
-   * @param despiteAutostart confirms that the failed host will not start the VMs as well.
    * @throws vm.unknown, store.failed.
    */
-  retry(vms: readonly string[], despiteAutostart: boolean, actor: string): Promise<FailoverStatus>;
+  retry(vms: readonly string[], consent: RetryConsent, actor: string): Promise<FailoverStatus>;
   /**
    * Cancels the restart of a VM, or accepts that it is off, has crashed or ran twice. @param vm name or UUID. @throws vm.unknown, vm.ambiguous, vm.busy, vm.running,
    * store.failed.

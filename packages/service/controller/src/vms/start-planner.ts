@@ -23,7 +23,10 @@ export interface StartPlannerOptions {
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
   readonly isAsleep: (host: HostName) => boolean;
-  readonly failover: Pick<Failover, "lostWith" | "warningsOfStart" | "isOff" | "whyHeld" | "guard" | "missingVms">;
+  readonly failover: Pick<
+    Failover,
+    "lostWith" | "warningsOfStart" | "isOff" | "whyHeld" | "guard" | "missingVms" | "waitingRestart"
+  >;
   readonly startVerdicts: (purpose: "start" | "restart") => Verdicts;
 }
 
@@ -42,12 +45,13 @@ export class StartPlanner {
     if (host !== undefined) world.hypervisor(host);
     await cluster.preparePlacement();
     const missing = await this.missingCopy(vm);
-    const others = (): readonly VmObservation[] => snapshot().vms.filter((copy) => copy.id !== vm || holdsMemory(copy));
-    const seen =
-      missing === undefined
-        ? await this.#withoutOldCopies(vm, snapshot())
-        : { ...snapshot(), vms: [...others(), missing] };
-    const stranded = missing ?? this.#strandedCopy(vm, seen);
+    const others = (): readonly VmObservation[] =>
+      snapshot().vms.filter(
+        (copy) => copy.id !== vm || (holdsMemory(copy) && (missing !== undefined || !copy.isLastSeen)),
+      );
+    const listed = missing === undefined ? await this.#withoutOldCopies(vm, snapshot()) : snapshot();
+    const stranded = missing ?? this.#strandedCopy(vm, listed);
+    const seen = stranded === undefined ? listed : { ...listed, vms: [...others(), stranded] };
     const definition =
       stranded ?? seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
     const parts =
@@ -59,7 +63,10 @@ export class StartPlanner {
     // A migration chooses its source by itself, and might take the outdated definition.
     if (parts !== undefined && needsMigration(parts.current) && second !== undefined)
       tie = `the VM has snapshots or checkpoints, and a second definition on ${second.host}`;
-    const asleep = new Set(seen.hosts.map(({ name }) => name).filter(isAsleep));
+    const { failover } = this.#options;
+    const runsNothing = (name: HostName): boolean =>
+      isAsleep(name) || (failover.isOff(name) && failover.lostWith(vm) === undefined && !hasCopyOn(seen, vm, name));
+    const asleep = new Set(seen.hosts.map(({ name }) => name).filter(runsNothing));
     const judged = startVerdicts(stranded === undefined ? "start" : "restart");
     const arrivals: readonly Arrival[] = unfinished.all();
     const known = new Map<HostName, string | null>();
@@ -84,11 +91,38 @@ export class StartPlanner {
         return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
       }
       if (answer.kind === "wake" && wakeFor !== undefined) throw await wakeFor([answer.host], answer.name);
+      if (answer.kind === "doubt" || answer.kind === "unknown") this.#refuseIfHostIsOff(vm, answer);
       if (answer.kind !== "ask" || definition === undefined) throw refusalOf(answer, vm);
       const blocks = await blocksOn(judged, { vm: definition, target: answer.host }, signal);
       known.set(answer.host, blocksText(blocks));
       tie ??= blocks.find(({ rule }) => propertiesOf(rule).cause === "vm")?.message;
     }
+  }
+
+  /** Gives the true reason for a VM whose silent hosts are proven off. */
+  #refuseIfHostIsOff(vm: VmId, answer: Extract<StartAnswer, { readonly kind: "doubt" | "unknown" }>): void {
+    const { failover } = this.#options;
+    const restart = failover.waitingRestart(vm);
+    if (restart !== undefined) {
+      const { name, from, phase, why } = restart;
+      const next =
+        phase === "given-up"
+          ? `Remove the cause, and run: ${commandLine`trunkline failover retry ${name}`}`
+          : `The VM starts by itself when this reason ends. Follow it with: ${commandLine`trunkline failover status`}`;
+      const message = `${from} is off, and the restart of ${name} is ${phase === "lost" ? "waiting" : phase}`;
+      throw new TrunklineError("vm.no-place", why === null ? message : `${message}: ${why}`, { hint: next });
+    }
+    if (answer.kind === "unknown") return;
+    const silent = answer.hosts.filter((host) => !failover.isOff(host));
+    if (silent.length > 0) throw refusalOf({ ...answer, hosts: silent }, vm);
+    const hosts = answer.hosts.join(", ");
+    throw new TrunklineError(
+      "vm.no-place",
+      `the newest definition of ${answer.name} may be on a host that is off: ${hosts}`,
+      {
+        hint: "Turn the host on, and start the VM again.",
+      },
+    );
   }
 
   /** Returns the last observation of a VM that its host has lost. */
@@ -116,14 +150,17 @@ export class StartPlanner {
     return { ...seen, vms: seen.vms.filter((copy) => !isOld(copy)) };
   }
 
-  /** Returns the only copy of a VM that was stopped when its host failed, if this host is proven off. */
+  /** Returns the only copy of a VM that waits for no restart, if its host is proven off. */
   #strandedCopy(vm: VmId, { vms }: Snapshot): VmObservation | undefined {
     const { failover } = this.#options;
     const [copy, other] = vms.filter(({ id }) => id === vm);
-    if (copy === undefined || other !== undefined || !copy.isLastSeen || copy.power !== "shutoff") return undefined;
-    return failover.isOff(copy.host) && failover.lostWith(vm) === undefined ? copy : undefined;
+    if (copy === undefined || other !== undefined || !copy.isLastSeen) return undefined;
+    return failover.isOff(copy.host) && failover.lostWith(vm) === undefined ? { ...copy, power: "shutoff" } : undefined;
   }
 }
+
+const hasCopyOn = ({ vms }: Snapshot, vm: VmId, host: HostName): boolean =>
+  vms.some((copy) => copy.id === vm && copy.host === host);
 
 /** Snapshots and checkpoints need the journal of a migration. Other definitions move without waiting for the queue. */
 export const needsMigration = ({ snapshotCount, hasCheckpoints }: VmDescription): boolean =>

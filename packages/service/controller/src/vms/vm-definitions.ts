@@ -13,6 +13,7 @@ import type { HypervisorEvent, Store, World, ServiceLog } from "@trunkline/ports
 import type { Failover } from "../failover/failover.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import type { PendingChanges } from "../definitions/definition-backup.ts";
+import { statesLeftOut } from "../definitions/judge-state.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 
@@ -50,8 +51,10 @@ export class VmDefinitions {
     const { snapshot, log, failover } = this.#options;
     this.#keepsDefinitions = true;
     void this.#definitions.watch(snapshot, (why) => log.warn(why), signal);
-    const onError = (error: unknown): void => log.warn(`could not read the images of VMs: ${messageOf(error)}`);
-    void this.#definitions.watchImages(snapshot, () => failover.automation !== "off", onError, signal);
+    const onError = (error: unknown): void => log.warn(`could not look for changes of VMs: ${messageOf(error)}`);
+    const isWanted = (): boolean => failover.automation !== "off";
+    void this.#definitions.watchImages(snapshot, isWanted, onError, signal);
+    void this.#definitions.watchStates(snapshot, isWanted, onError, signal);
   }
 
   heard(host: HostName, event: HypervisorEvent): void {
@@ -81,6 +84,10 @@ export class VmDefinitions {
     return this.#definitions.hasUnreadChange(vm);
   }
 
+  mayHaveMissed(vm: VmId, takesOver: boolean): boolean {
+    return this.#definitions.mayHaveMissed(vm, takesOver);
+  }
+
   hostCameBack(): void {
     this.#definitions.hostCameBack();
   }
@@ -96,7 +103,10 @@ export class VmDefinitions {
   async definition(vm: VmId): Promise<KeptDefinition> {
     const kept = await this.#options.store.definitions.find(vm);
     if (kept !== undefined) {
-      const { description: _, disks: __, snapshots: ___, lostInRestart: ____, lastRun: _____, ...definition } = kept;
+      // The record has further fields, of which the TPM state is secret.
+      const { name, host: home, readAt, isAutostarted, uefiVariables } = kept;
+      const lacks = [...kept.lacks, ...statesLeftOut(kept)];
+      const definition = { vm, name, host: home, readAt, isAutostarted, uefiVariables, lacks };
       const replaced = (await this.#options.store.definitions.replaced(vm)).map(({ host, at, xml }) => ({
         host,
         at,

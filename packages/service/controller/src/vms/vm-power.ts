@@ -8,7 +8,7 @@
  * - A start or power-off that has been sent has one time limit, which grows with the VM.
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
-import { commandLine, pauseKindOf, powerTimeoutMs, renamedVm, TrunklineError } from "@trunkline/model";
+import { commandLine, pauseKindOf, powerTimeoutMs, TrunklineError } from "@trunkline/model";
 import { otherRunningCopy } from "@trunkline/scheduler";
 import type {
   DiskMoveRequest,
@@ -64,7 +64,10 @@ export interface VmPowerOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly unfinished: UnfinishedMoves;
   readonly isAsleep: (host: HostName) => boolean;
-  readonly failover: Pick<Failover, "audit" | "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop">;
+  readonly failover: Pick<
+    Failover,
+    "audit" | "autostarts" | "isOffNow" | "startedByHand" | "guard" | "requestStop" | "unobservedRun"
+  >;
   readonly wakeFor: WakeFor;
   readonly planner: StartPlanner;
   readonly definitions: Pick<VmDefinitions, "readDefinition" | "catchUp">;
@@ -206,21 +209,16 @@ export class VmPower {
     isStranded: boolean,
     signal: AbortSignal,
   ): Promise<BackupOnHost | undefined> {
-    const { store, world, snapshot } = this.#options;
+    const { store, world, snapshot, failover } = this.#options;
     const kept = await findDefinitionBackup(store, vm);
     if (kept === undefined || (!isStranded && kept.host === (definitionFrom ?? host))) return undefined;
     const backup = await backupOn(world, kept, host, signal);
-    const { renames } = backup;
+    const unobserved = failover.unobservedRun(vm, kept.host);
+    const check = { backup, unobserved, snapshot: snapshot(), search: new NewerImageSearch(world) };
     const why =
       kept.lacks[0] ??
       (await whyNotElsewhere(this.#options, kept, kept.host)) ??
-      (await whyNotOnTarget(this.#options, backup, signal)) ??
-      (kept.description &&
-        (await new NewerImageSearch(world).whyOutdated(
-          { host, definition: renamedVm(kept.description, renames), kept, renames, snapshot: snapshot() },
-          signal,
-        ))) ??
-      null;
+      (await whyNotOnTarget(this.#options, check, signal));
     if (why === null) return backup;
     throw new TrunklineError(
       "vm.no-place",

@@ -23,6 +23,8 @@ import { sqlLimits } from "./limits.ts";
 const lockedDisk =
   "the login of a network disk cannot be decrypted, because secrets.key in the state folder has changed";
 
+const lockedTpm = "its copy cannot be decrypted, because secrets.key in the state folder is missing or has changed";
+
 export class SqlDefinitions implements Definitions {
   readonly #access: Access;
   readonly #diskChanges: JsonTable<DiskChange>;
@@ -53,7 +55,7 @@ export class SqlDefinitions implements Definitions {
     if (row === undefined) return undefined;
     const stored = JSON.parse(gunzipSync(Buffer.from(row.packed, "base64")).toString("utf8")) as BackedUpVm;
     const xml = openXml(stored.xml, vm, this.#seals);
-    return { ...stored, xml, ...(hasSealedParts(xml) && { lacks: [...stored.lacks, lockedDisk] }) };
+    return { ...this.#withOpenTpm(stored), xml, ...(hasSealedParts(xml) && { lacks: [...stored.lacks, lockedDisk] }) };
   }
 
   async put(definitions: readonly BackedUpVm[]): Promise<void> {
@@ -68,8 +70,22 @@ export class SqlDefinitions implements Definitions {
   }
 
   #sealed(definition: BackedUpVm): BackedUpVm {
-    const { vm, xml, lacks } = definition;
-    return { ...definition, xml: sealXml(xml, vm, this.#seals), lacks: lacks.filter((lack) => lack !== lockedDisk) };
+    const { vm, xml, lacks, tpmState } = definition;
+    return {
+      ...definition,
+      xml: sealXml(xml, vm, this.#seals),
+      lacks: lacks.filter((lack) => lack !== lockedDisk),
+      tpmState: tpmState === undefined ? undefined : this.#seals.seal(tpmState, tpmOwner(vm)),
+    };
+  }
+
+  #withOpenTpm(stored: BackedUpVm): BackedUpVm {
+    if (stored.tpmState === undefined) return stored;
+    const tpmState = this.#seals.open(stored.tpmState, tpmOwner(stored.vm));
+    const stateFiles = (stored.stateFiles ?? []).map((file) =>
+      file.kind === "tpm" && tpmState === undefined ? { ...file, whyNoCopy: lockedTpm } : file,
+    );
+    return { ...stored, tpmState, stateFiles };
   }
 
   async remove(vms: readonly VmId[]): Promise<void> {
@@ -119,6 +135,8 @@ export class SqlDefinitions implements Definitions {
       await this.#access.write(() => run(sqlOf.deleteFrom("last_seen").where("vm", "in", some)));
   }
 }
+
+const tpmOwner = (vm: VmId): readonly string[] => [vm, "tpm"];
 
 const idOf = ({ folder, hosts: [first] }: FolderProof): string => JSON.stringify([folder, first.host]);
 

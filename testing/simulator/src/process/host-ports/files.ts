@@ -1,9 +1,10 @@
+import { hash } from "node:crypto";
 import { known, unknown } from "@trunkline/migration";
 import type { ImageFile } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
-import type { FirmwareFiles, HostFiles, HostStorage, ImageCopyState, Inode } from "@trunkline/ports";
+import type { FirmwareFiles, FirmwareReading, HostFiles, HostStorage, ImageCopyState, Inode } from "@trunkline/ports";
 import { defaultEpoch } from "../../clock/virtual-clock.ts";
 import type { Host } from "../../host/host.ts";
 import { ImageCopy } from "../../host/image-copy.ts";
@@ -166,17 +167,30 @@ async function refuseVolume(line: HostLine, signal: AbortSignal): Promise<never>
 }
 
 export function simulatedFirmware(line: HostLine): FirmwareFiles {
-  const refuse = async (signal: AbortSignal): Promise<string> => {
-    await line.reach(signal);
-    return notSimulated("firmware files");
+  const read = async (path: string, ifMissing: "absent" | "failed", signal: AbortSignal): Promise<FirmwareReading> => {
+    const base64 = imageAt(await line.reach(signal), path)?.holds;
+    return base64 === undefined ? { kind: ifMissing, why: missing(path) } : { kind: "read", base64 };
+  };
+  const write = async (path: string, base64: string, signal: AbortSignal): Promise<string | null> => {
+    const { shared, spec } = await line.reach(signal);
+    if (poolKind(spec, path) === undefined) return missing(folderOf(poolNameOf(path)));
+    shared.storage.writeState(spec, path, base64);
+    return null;
   };
   return {
-    readUefiVariables: async (_path, signal) => ({ kind: "absent", why: await refuse(signal) }),
-    writeUefiVariables: async (_variables, signal) => await refuse(signal),
-    readTpmState: async (_vm, signal) => ({ kind: "absent", why: await refuse(signal) }),
-    writeTpmState: async (_vm, _base64, signal) => await refuse(signal),
+    readUefiVariables: async (path, signal) => await read(path, "absent", signal),
+    writeUefiVariables: async ({ path, base64 }, signal) => await write(path, base64, signal),
+    readTpmState: async (path, signal) => await read(path, "failed", signal),
+    writeTpmState: write,
+    checksums: async (paths, signal) =>
+      await line.ask<ReadonlyMap<string, string | null>>(signal, (host) =>
+        known(new Map(paths.map((path) => [path, checksumOf(imageAt(host, path))]))),
+      ),
   };
 }
+
+const checksumOf = (file: DiskImage | undefined): string | null =>
+  file === undefined ? null : hash("sha256", file.holds);
 
 const imageAt = ({ shared, spec }: Host, path: string): DiskImage | undefined => shared.storage.find(spec, path);
 
@@ -187,7 +201,8 @@ const missing = (path: string): string => `${path} does not exist`;
 function placeOf(host: Host, path: string): ImagePlace {
   if (!path.startsWith("/")) return { kind: "unseen", why: "this kind of storage has no path" };
   const fileSystem = fileSystemOf(host, poolNameOf(path));
-  const image = imageAt(host, path);
+  const marker = host.shared.storage.markerInode(host.spec, path);
+  const image = marker === undefined ? imageAt(host, path) : { inode: marker, writtenMs: host.shared.timers.nowMs() };
   if (fileSystem === undefined || (image === undefined && path.split("/").length > poolDepth))
     return { kind: "absent", by: "no such file or directory" };
   const modifiedS = unixTime(image?.writtenMs ?? 0);

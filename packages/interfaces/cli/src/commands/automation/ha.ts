@@ -13,6 +13,7 @@ import { paragraphs } from "../../output/lines.ts";
 
 interface RetryOptions extends GlobalOptions {
   readonly despiteAutostart?: boolean;
+  readonly acceptOutdated?: boolean;
 }
 
 export function addHaCommands(program: Command): void {
@@ -34,6 +35,10 @@ export function addHaCommands(program: Command): void {
     .option(
       "--despite-autostart",
       "restart VMs even if their host would also start them when it returns, because you have prevented that",
+    )
+    .option(
+      "--accept-outdated",
+      "restart VMs although the controller may have missed a newer image, UEFI variables or TPM state",
     )
     .description("retry the restart of VMs, including hosts where it failed before")
     .action(async (vms: readonly string[], _: unknown, command: Command) => {
@@ -85,7 +90,11 @@ const libvirtHosts = ({ hosts }: Snapshot): readonly HostName[] =>
 async function retry(vms: readonly string[], options: RetryOptions): Promise<void> {
   await withClient(options, { acts: true, needsService: true }, async ({ client }) => {
     const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
-    const body = { vms: [...vms], despiteAutostart: options.despiteAutostart === true };
+    const body = {
+      vms: [...vms],
+      despiteAutostart: options.despiteAutostart === true,
+      acceptOutdated: options.acceptOutdated === true,
+    };
     const status = await client.call("failover.retry", { body }, callOptions);
     if (options.json === true) printJson(status);
     else printText(restartsText(status.vms));

@@ -37,7 +37,7 @@ const restartColumns: readonly Column<VmRestart>[] = [
   },
 ];
 
-function Actions({ restart: { vm, name, from } }: { readonly restart: VmRestart }) {
+function Actions({ restart: { vm, name, from, why } }: { readonly restart: VmRestart }) {
   const retry = useAct("failover.retry");
   const cancel = useAct("failover.cancel");
   const notify = useNotices();
@@ -56,6 +56,21 @@ function Actions({ restart: { vm, name, from } }: { readonly restart: VmRestart 
       >
         Retry
       </ActButton>
+      {why?.includes("--accept-outdated") === true && (
+        <ConfirmButton
+          label="Start anyway"
+          question={`Start ${name} with data that may be outdated?`}
+          what={`The VM loses a newer disk image, UEFI variables or TPM state that only ${from} knows.`}
+          needs="operator"
+          isPending={retry.isPending}
+          onAct={() =>
+            retry.mutate(
+              { body: { vms: [vm], acceptOutdated: true } },
+              { onError: (error) => notify(refusalNotice(`Could not release ${name}`, error)) },
+            )
+          }
+        />
+      )}
       <ConfirmButton
         label="Leave off"
         question={`Leave ${name} off?`}

@@ -1,4 +1,3 @@
-import { vmId } from "@trunkline/model";
 import type { FirmwareFiles } from "@trunkline/ports";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -82,19 +81,37 @@ function hostIn(name: string): FirmwareFiles {
   return shellFirmware({ ...shell, run: async (command, options) => await shell.run(command.map(moved), options) });
 }
 
-const vm = vmId("00000000-0000-4000-8000-000000000001");
+const vm = "00000000-0000-4000-8000-000000000001";
+const tpm = `/var/lib/libvirt/swtpm/${vm}`;
 
 test("a missing folder does not prove that a VM has no TPM state", async () => {
-  expect(await hostIn("h1").readTpmState(vm, never)).toMatchObject({ kind: "failed" });
+  expect(await hostIn("h1").readTpmState(tpm, never)).toMatchObject({ kind: "failed" });
 });
 
 test("the first TPM state of a host arrives in a folder that swtpm's user may enter", async () => {
   mkdirSync(join(folder, "h1/swtpm", vm), { recursive: true });
   writeFileSync(join(folder, "h1/swtpm", vm, "state"), "keys", { mode: 0o600 });
-  const read = await hostIn("h1").readTpmState(vm, never);
+  const read = await hostIn("h1").readTpmState(tpm, never);
   if (read.kind !== "read") throw new Error(read.why);
-  expect(await hostIn("h2").writeTpmState(vm, read.base64, never)).toBeNull();
+  expect(await hostIn("h2").writeTpmState(tpm, read.base64, never)).toBeNull();
   const [parent, state] = [join(folder, "h2/swtpm"), join(folder, "h2/swtpm", vm, "state")];
   expect(readFileSync(state, "utf8")).toBe("keys");
   expect([parent, state].map((path) => statSync(path).mode & 0o777)).toEqual([0o711, 0o600]);
+});
+
+test("the checksum of a TPM's folder follows its state, and a folder with only a lock has none", async () => {
+  const path = join(folder, "tpm");
+  const checksum = async (): Promise<string | null | undefined> => {
+    const sums = await firmware.checksums([path], never);
+    return sums.known ? sums.value.get(path) : undefined;
+  };
+  mkdirSync(join(path, "tpm2"), { recursive: true });
+  writeFileSync(join(path, "tpm2/.lock"), "");
+  expect(await checksum()).toBeNull();
+  writeFileSync(join(path, "tpm2/tpm2-00.permall"), "keys");
+  const first = await checksum();
+  writeFileSync(join(path, "tpm2/tpm2-00.permall"), "KEYS");
+  expect([first, await checksum()]).toEqual([expect.any(String), expect.not.stringMatching(first ?? "")]);
+  program("sha256sum", 'echo "sha256sum: Input/output error" >&2; exit 1');
+  expect(await checksum()).toBeUndefined();
 });

@@ -1,8 +1,9 @@
 /** The files belong to QEMU, so the commands may need root. They work with BusyBox. */
 import { gzipSync } from "node:zlib";
-import type { VmId } from "@trunkline/model";
+import { known, unknown } from "@trunkline/migration";
 import { sharedLimits } from "@trunkline/ports";
 import type { FirmwareFiles } from "@trunkline/ports";
+import { errorOutputOf, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isMissing } from "../../shell/missing-path.ts";
 import { runAllowed } from "../../shell/privileges.ts";
@@ -22,14 +23,23 @@ export function shellFirmware(shell: HostShell): FirmwareFiles {
       const packed = gzipSync(Buffer.from(base64, "base64")).toString("base64");
       return problemOf(await run(["sh", "-c", write, "sh", packed, path], signal));
     },
-    readTpmState: async (vm, signal) => {
-      const answer = await run(["sh", "-c", pack, "sh", tpmFolder(vm)], signal);
+    readTpmState: async (path, signal) => {
+      const answer = await run(["sh", "-c", pack, "sh", path], signal);
       const [why, base64] = [problemOf(answer), answer.stdout.trim()];
       // A missing folder is a failure, because libvirt can be told to keep the state elsewhere.
       return why === null ? { kind: "read", base64 } : { kind: "failed", why };
     },
-    writeTpmState: async (vm, base64, signal) =>
-      problemOf(await run(["sh", "-c", unpack, "sh", tpmFolder(vm)], signal, base64)),
+    writeTpmState: async (path, base64, signal) =>
+      problemOf(await run(["sh", "-c", unpack, "sh", path], signal, base64)),
+    checksums: async (paths, signal) =>
+      await unknownOnError<ReadonlyMap<string, string | null>>(async () => {
+        const answer = await run(["sh", "-c", sum, "sh", ...paths], signal);
+        const lines = [...answer.stdout.matchAll(/^(\d+) (none|[\da-f]{64})\b/gm)];
+        if (lines.length === 0 && answer.status !== 0) return unknown(errorOutputOf(answer));
+        return known(
+          new Map(lines.map(([, at, text = ""]) => [paths[Number(at)] ?? "", text === "none" ? null : text])),
+        );
+      }),
   };
 }
 
@@ -49,8 +59,23 @@ if [ -e "$2" ]; then
 fi
 mv "$2.new" "$2"`;
 
-/** libvirt's default folder for system VMs (qemu_conf.c, swtpmStorageDir). */
-const tpmFolder = (vm: VmId): string => `/var/lib/libvirt/swtpm/${vm}`;
+/**
+ * Prints the position and the checksum of each path. swtpm's lock is empty, so it does not count as data. Fails if a
+ * path cannot be read, so that root tries again.
+ */
+const sum = `at=-1 status=0
+for path; do
+  at=$((at + 1))
+  if sums=$(find -L "$path" ! -type d ! -size 0 -exec sha256sum {} + 2>&1); then
+    if [ -z "$sums" ]; then echo "$at none"; else echo "$at $(echo "$sums" | sort | sha256sum)"; fi
+  elif [ ! -e "$path" ] && [ "\${sums%No such file or directory}" != "$sums" ]; then
+    echo "$at none"
+  else
+    echo "$sums" >&2
+    status=1
+  fi
+done
+exit $status`;
 
 /** Script that packs a folder. The first tar shows whether everything can be read, because a pipe hides its status. */
 const pack = `tar -C "$1" -cf /dev/null . && tar -C "$1" -czf - . | base64 -w 0`;

@@ -1,13 +1,14 @@
 /** Checks whether a host sees the disks of a VM's stored definition, even if the VM's own host does not answer. */
 import { basename } from "node:path";
 import type { DiskProof, LayerProof, ImageIdentity } from "@trunkline/migration";
-import { renamedDisk, renamedImage } from "@trunkline/model";
+import { assert, renamedDisk, renamedImage } from "@trunkline/model";
 import type {
   FolderProof,
   HostName,
   ImageObservation,
   BackedUpDisk,
   BackedUpImage,
+  BackedUpState,
   BackedUpVm,
   Renames,
   VmDisk,
@@ -111,18 +112,39 @@ async function foundOn(
   }
   const [file, folder] = await identifyFiles(files, [place, folderOf(place)], signal);
   if (file === undefined || folder === undefined) return { kind: "unknown", why: `${target} was not queried` };
-  const proof =
-    path !== undefined && basename(path) === basename(place)
-      ? proofs.find((one) => covers(one, source, path) && covers(one, target, place))
-      : undefined;
-  const folderOn = (name: HostName): ImageObservation | undefined =>
+  const isSameName = path !== undefined && basename(path) === basename(place);
+  const proof = isSameName ? provenFolder(proofs, [source, path], [target, place]) : undefined;
+  return compareWithBackup(image, { file, folder }, proof, source);
+}
+
+/** Compares the UEFI variables or the TPM state of a stored definition, and their folder, with those of another host. */
+export async function findBackedUpState(
+  files: HostFiles | undefined,
+  kept: BackedUpState,
+  { hosts: [source, target], proofs }: Pick<ImageQuestion, "hosts" | "proofs">,
+  signal: AbortSignal,
+): Promise<Readonly<Record<"file" | "folder", ImageIdentity>>> {
+  const { path } = kept;
+  const [file, folder] = await identifyFiles(files, [path, folderOf(path)], signal);
+  assert(file !== undefined && folder !== undefined, "each path has an observation");
+  const proof = provenFolder(proofs, [source, path], [target, path]);
+  return {
+    file: compareWithBackup(kept, { file, folder }, proof, source),
+    folder: compareWithBackup({ ...kept, image: kept.folder }, { file: folder, folder }, proof, source),
+  };
+}
+
+type PathOnHost = readonly [host: HostName, path: string];
+
+function provenFolder(
+  proofs: readonly FolderProof[],
+  source: PathOnHost,
+  target: PathOnHost,
+): ProvenFolder | undefined {
+  const proof = proofs.find((one) => covers(one, ...source) && covers(one, ...target));
+  const folderOn = ([name]: PathOnHost): ImageObservation | undefined =>
     proof?.hosts.find(({ host }) => host === name)?.observation;
-  return compareWithBackup(
-    image,
-    { file, folder },
-    proof && { ...proof, source: folderOn(source), target: folderOn(target) },
-    source,
-  );
+  return proof && { ...proof, source: folderOn(source), target: folderOn(target) };
 }
 
 /** A host that was installed again may have another file at the path, or none. */

@@ -39,8 +39,8 @@ export class SharedFolders {
     this.#store = store;
   }
 
-  note({ host, disks }: BackedUpVm): void {
-    for (const { path, folder } of (disks ?? []).flatMap(({ images }) => images)) {
+  note({ host, disks = [], stateFiles = [] }: BackedUpVm): void {
+    for (const { path, folder } of [...disks.flatMap(({ images }) => images), ...stateFiles]) {
       if (path === undefined || folder?.place.kind !== "file" || folder.place.mount?.share !== undefined) continue;
       this.#folders.set(keyOf(host, folderOf(path)), { host, folder: folderOf(path) });
     }

@@ -168,7 +168,7 @@ it("a user can end the wait for a host that has shut down", async () => {
   await phasesOf(async (played) => {
     played.cluster.outsider.shutDownHost("h1");
     await wait(played, 70);
-    await played.service.failover.retry(["web1"], false, "ann");
+    await played.service.failover.retry(["web1"], {}, "ann");
     await wait(played, 20);
     expect(played.cluster.runningOn("web1")).toHaveLength(1);
   });
@@ -313,7 +313,7 @@ it("a VM whose memory was saved at the shutdown of its host starts only there", 
     cluster.outsider.shutDownHost("h1", { guests: "save", offAfterMs: 300 });
     await wait(played, 240);
     const start = service.vms.power(cluster.vm("web1").id, { action: "start" }, "ann", never);
-    await expect(start).rejects.toMatchObject({ code: "vm.in-doubt" });
+    await expect(start).rejects.toMatchObject({ code: "vm.no-place" });
     const why = expect.stringContaining("saved memory is only on h1");
     expect(service.failover.status().vms).toMatchObject([{ phase: "held", why }]);
     cluster.supply("h1").turnOn();
