@@ -1,10 +1,13 @@
 /** `failover prepare` with real sanlock, on an NFS export of the host h2 with root_squash. The tests build on each other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { until } from "./testing/faults.fixture.ts";
 import { guestHosts } from "./testing/guest-hosts.fixture.ts";
 import { LeasedHosts, caseMs } from "./testing/leased-hosts.fixture.ts";
 
 const path = "/mnt/leases";
+const vmOnShare = `<domain type="qemu"><name>web</name><memory unit="MiB">16</memory><os><type>hvm</type></os><devices>
+<disk type="file"><source file="/mnt/web.raw"/><target dev="vda" bus="virtio"/></disk></devices></domain>`;
 const exportFolder = `install -d -o libvirt-qemu -m 755 /srv/vms
 echo '/srv/vms 10.83.0.0/24(rw,root_squash,no_subtree_check,fsid=0)' >/etc/exports
 printf '[nfsd]\\ngrace-time=10\\nlease-time=10\\n' >/etc/nfs.conf.d/short.conf
@@ -37,9 +40,16 @@ describe.skipIf(process.getuid?.() !== 0)("leases on NFS with root_squash", { ti
     expect(await cluster.onEach(filesOfEtc)).toEqual(filesBefore);
   });
 
-  test("an empty file of the user sanlock gets the leases, although root cannot read it", async () => {
+  test("the share is refused until a VM uses it", async () => {
     const user = await cluster.hosts.on("h1", "getent passwd sanlock | cut -d: -f3,4");
     await cluster.hosts.on("h2", `chown ${user} /srv/vms/leases`);
+    await expect(prepare("--dry-run")).rejects.toThrow("but the VMs use block storage");
+    await cluster.hosts.on("h2", "truncate -s 1M /srv/vms/web.raw");
+    await cluster.hosts.on("h1", `echo '${vmOnShare}' | virsh define /dev/stdin`);
+    await until(async () => (await cluster.trunkline("vm", "definition", "web").catch(() => "")).includes("web.raw"));
+  });
+
+  test("an empty file of the user sanlock gets the leases, although root cannot read it", async () => {
     await expect(cluster.hosts.on("h1", `cat ${path}`)).rejects.toThrow("Permission denied");
     expect(JSON.parse(await prepare("--dry-run", "--json"))).toMatchObject({ hosts: [{ createsLeases: true }] });
     await cluster.prepare(path);

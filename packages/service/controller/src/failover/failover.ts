@@ -109,6 +109,7 @@ export class Failover implements FailoverPlane {
     this.#setups = new LeaseSetups({
       world,
       snapshot,
+      definitions: options.store.definitions,
       leases: this.#hosts.leases,
       taskLog: options.taskLog,
       stopSignal: this.#abortController.signal,

@@ -1,12 +1,14 @@
 /** Configures the leases of hosts: `trunkline failover prepare`. */
 import { TrunklineError, hostObject, messageOf, taskId } from "@trunkline/model";
-import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
+import type { BackedUpVm, HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
 import { noShell, sharedLimits, watchdogTrialS } from "@trunkline/ports";
-import type { LeaseInstaller, World } from "@trunkline/ports";
+import type { Definitions, LeaseInstaller, World } from "@trunkline/ports";
 import type { LeaseChange } from "../../plane/control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
 import { planLease } from "./plan-lease.ts";
 import type { LeasePlan } from "./plan-lease.ts";
+import { otherStorageText } from "./storage-of-vms.ts";
+import { folderOf, identifyFiles } from "../../facts/disks/identify-files.ts";
 import type { TaskLog } from "../../state/task-log.ts";
 
 const limits = {
@@ -21,7 +23,8 @@ const limits = {
 } as const;
 
 export interface LeaseSetupsOptions {
-  readonly world: Pick<World, "leaseInstaller" | "clock" | "inventory">;
+  readonly world: Pick<World, "leaseInstaller" | "clock" | "inventory" | "files">;
+  readonly definitions: Pick<Definitions, "find">;
   readonly snapshot: () => Snapshot;
   readonly leases: HostLeases;
   readonly taskLog: TaskLog;
@@ -169,7 +172,24 @@ export class LeaseSetups {
     const installer = this.#installer(host);
     const survey = await installer.survey(path, signal);
     const settings = { number: this.#numberOf(host, survey.configuredNumber), path, ioTimeoutS: limits.ioTimeoutS };
-    return { path, plan: planLease(survey, { ...settings, others }, installer.filesFor(survey, settings)) };
+    const plan = planLease(survey, { ...settings, others }, installer.filesFor(survey, settings));
+    const other = plan.obstacles.length === 0 ? await this.#whyOtherStorage(host, path, signal) : undefined;
+    if (other === undefined) return { path, plan };
+    // Leases that are in use must stay open to further hosts and to upgrades.
+    const isInUse = known.some((lease) => lease.path === path);
+    return { path, plan: isInUse ? { ...plan, warnings: [...plan.warnings, other] } : { ...plan, obstacles: [other] } };
+  }
+
+  async #whyOtherStorage(host: HostName, path: string, signal: AbortSignal): Promise<string | undefined> {
+    const { world, definitions, snapshot } = this.#options;
+    const [file, folder] = await identifyFiles(world.files(host), [path, folderOf(path)], signal);
+    const present = new Set(snapshot().vms.map(({ id }) => id));
+    const vms: BackedUpVm[] = [];
+    for (const vm of present) {
+      const kept = await definitions.find(vm);
+      if (kept !== undefined) vms.push(kept);
+    }
+    return otherStorageText(path, (file?.place.kind === "absent" ? folder : file)?.place, vms);
   }
 
   /** Two hosts with the same number could not both join. */
