@@ -20,7 +20,7 @@ describe.skipIf(!isRoot)("a failed host with a TPM", { timeout: 600_000 }, () =>
   let failing: FailingHosts;
 
   function onHost(host: string, script: string): string {
-    const [file = "", ...args] = [...failing.lab.machineCommand(host), "sh", "-c", script];
+    const [file, ...args] = [...failing.lab.machineCommand(host), "sh", "-c", script];
     return execFileSync(file, args, { input: xml, encoding: "utf8" }).trim();
   }
 

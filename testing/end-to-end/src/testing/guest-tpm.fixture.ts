@@ -65,7 +65,7 @@ export async function guestTpm(lab: Lab, host: string, vm: string): Promise<Gues
   });
   await monitor("object-add", { "qom-type": "qtest", id: "qtest", chardev: "registers", log: "none" });
   const run = async (action: string, secret = ""): Promise<string> => {
-    const [file = "", ...args] = [...lab.machineCommand(host), "python3", "-c", program, name, action, secret];
+    const [file, ...args] = [...lab.machineCommand(host), "python3", "-c", program, name, action, secret];
     return (await promisify(execFile)(file, args)).stdout.trim();
   };
   return { seal: async (secret) => void (await run("seal", secret)), unseal: async () => await run("unseal") };

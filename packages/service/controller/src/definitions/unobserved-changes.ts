@@ -2,7 +2,7 @@
  * Holds a VM whose host ran unobserved before it failed. Only that host knows of a snapshot or a block copy from this
  * time: to all others, the old image looks like that of an idle VM.
  */
-import { commandLine, remembered, renamedImage } from "@trunkline/model";
+import { commandLine, remembered, renamedImage, timestampOf } from "@trunkline/model";
 import type { BackedUpDisk, BackedUpVm, HostFailure, HostName, ImagePlace, Renames, VmId } from "@trunkline/model";
 import { msSince } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
@@ -74,7 +74,7 @@ export class UnobservedChanges {
       const failedS = await remembered(this.#failureTimes, `${target} ${until} ${folderOf(path)}`, ask);
       if (failedS !== undefined && (failedS - writtenS) * 1_000 <= limits.lastWriteMs) return [];
     }
-    return [`${doubt} than the one that was last written at ${new Date(writtenS * 1_000).toISOString()}`];
+    return [`${doubt} than the one that was last written at ${timestampOf(writtenS * 1_000, 0)}`];
   }
 
   /** Converts a timestamp to the seconds of the folder's file server, whose clock shows in the time of a new file. */

@@ -12,6 +12,8 @@ import type { FailoverConfig } from "./failover-options.ts";
 export const hosts = ["h1", "h2", "h3"];
 export const never: AbortSignal = new AbortController().signal;
 
+type Successor = Pick<ServiceOptions, "takesOver">;
+
 export interface Played {
   readonly cluster: SimulatedCluster;
   readonly clock: VirtualClock;
@@ -19,7 +21,7 @@ export interface Played {
   readonly store: Store;
   readonly world: World;
   /** Stops the controller and starts another one with the same store. */
-  readonly restartController: (meanwhile?: () => unknown) => Promise<Service>;
+  readonly restartController: (meanwhile?: () => unknown, next?: Successor) => Promise<Service>;
   readonly configure: (change: Partial<FailoverConfig>) => void;
 }
 
@@ -70,8 +72,9 @@ export async function phasesOf(
   prepare?.(cluster);
   const world = worldOf(cluster.connect("controller").world, clock);
   const failover = { automation, firstVms: [], startAfter: [], monitoredVms: [] };
-  const started = async (): Promise<Service> => {
+  const started = async (next?: Successor): Promise<Service> => {
     const service = new Service({
+      ...next,
       world,
       store,
       as: "service",
@@ -87,10 +90,10 @@ export async function phasesOf(
   };
   const run = async (): Promise<void> => {
     let service = await started();
-    const restartController = async (meanwhile?: () => unknown): Promise<Service> => {
+    const restartController = async (meanwhile?: () => unknown, next?: Successor): Promise<Service> => {
       await service.stop(AbortSignal.abort());
       await meanwhile?.();
-      service = await started();
+      service = await started(next);
       return service;
     };
     await clock.sleep(60_000, never);

@@ -12,6 +12,7 @@ const h1 = hostName("h1");
 const hostOf = () => ({ pools: ["san", "other"], localPools: ["local"] });
 const withState = (statePool?: string) => ({ vms: [statePool === undefined ? web1 : { ...web1, statePool }], hostOf });
 const failoverMs = 180_000;
+const notHeld = "not held";
 
 function write(cluster: SimulatedCluster, host: string, path: string, text: string): void {
   const { shared, spec } = cluster.host(host);
@@ -33,11 +34,8 @@ function changeFirmware(world: World, change: (host: string) => Partial<Firmware
   });
 }
 
-function whyHeld(service: Service): string {
-  const [restart] = service.failover.status().vms;
-  expect(restart?.phase).toBe("held");
-  return restart?.why ?? "";
-}
+const whyHeld = (service: Service): string =>
+  service.failover.status().vms.find(({ phase }) => phase === "held")?.why ?? notHeld;
 
 async function failH1({ cluster, clock }: Played): Promise<void> {
   cluster.turnOff(h1);
@@ -120,7 +118,7 @@ it.each([
     await played.clock.sleep(ms, never);
     await failH1(played);
     expect(played.cluster.runningOn("web1")).toHaveLength(Number(restarts));
-    if (!restarts) expect(whyHeld(played.service)).toContain("the copy of its TPM state may be outdated");
+    expect(whyHeld(played.service)).toContain(restarts ? notHeld : "the copy of its TPM state may be outdated");
   }, withState("local"));
 });
 
@@ -152,7 +150,7 @@ it.each([true, false])("a host that boots starts the VM only with its TPM state 
     });
     await clock.sleep(failoverMs, never);
     expect(cluster.runningOn("web1")).toEqual(isPresent ? [h1] : []);
-    if (!isPresent) expect(whyHeld(service)).toContain("h1 does not find the VM's TPM state");
+    expect(whyHeld(service)).toContain(isPresent ? notHeld : "h1 does not find the VM's TPM state");
   }, withState("local"));
 });
 
@@ -174,15 +172,15 @@ describe("a host that fails while no controller runs", () => {
         await clock.sleep(scene.downMs, never);
       });
       await clock.sleep(failoverMs, never);
-      if (scene.doubt !== undefined) {
-        await service.failover.retry(["web1"], {}, "ann");
-        service = await restartController();
-        await clock.sleep(failoverMs, never);
-        expect(whyHeld(service)).toContain(scene.doubt);
-        expect(whyHeld(service)).toContain("run: trunkline failover retry web1 --accept-outdated");
-        await service.failover.retry(["web*"], { acceptOutdated: true }, "ann");
-        await clock.sleep(10_000, never);
-      }
+      expect(cluster.runningOn("web1")).toHaveLength(Number(scene.doubt === undefined));
+      if (scene.doubt === undefined) return;
+      await service.failover.retry(["web1"], {}, "ann");
+      service = await restartController();
+      await clock.sleep(failoverMs, never);
+      expect(whyHeld(service)).toContain(scene.doubt);
+      expect(whyHeld(service)).toContain("run: trunkline failover retry web1 --accept-outdated");
+      await service.failover.retry(["web*"], { acceptOutdated: true }, "ann");
+      await clock.sleep(10_000, never);
       expect(cluster.runningOn("web1")).toHaveLength(1);
     }, withState(scene.pool));
   });
@@ -204,6 +202,14 @@ describe("a host that fails while no controller runs", () => {
       { hostOf: (number) => ({ localPools: number === 1 ? ["own"] : [] }) },
     );
   });
+});
+
+it.each([true, false])("a host that fails with the leader needs no consent after a takeover: %s", async (takesOver) => {
+  await phasesOf(async ({ cluster, clock, restartController }) => {
+    await restartController(() => cluster.turnOff(h1), { takesOver });
+    await clock.sleep(failoverMs, never);
+    expect(cluster.runningOn("web1")).toHaveLength(Number(takesOver));
+  }, withState("local"));
 });
 
 it("a failure that one controller has observed needs no consent under the next one", async () => {
