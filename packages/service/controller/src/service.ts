@@ -37,7 +37,7 @@ import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
 import { PacketTests } from "./facts/network/packet-tests.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
-import { StoredVms } from "./definitions/stored-vms.ts";
+import { StoredVms } from "./state/stored-vms.ts";
 import { Failover } from "./failover/failover.ts";
 import { settlingWorld } from "./failover/settling-world.ts";
 import { withFailover, withOrder } from "./hosts/cluster-changes.ts";

@@ -227,6 +227,7 @@ test("with VTP, a VLAN that the configuration lists is defined, and the others a
   ];
   const { switchVlans } = await reportOf(new Map([config("a1", 1200), config("a2", 1300)]));
   expect(switchVlans?.rows.map(({ vlan, cells }) => [vlan, ...cells.map(({ state }) => state)])).toEqual([
+    [1, "ok", "ok"],
     [1200, "ok", "unknown"],
     [1300, "unknown", "ok"],
   ]);

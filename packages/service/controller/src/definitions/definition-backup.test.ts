@@ -17,7 +17,16 @@ const web = vmId("00000000-0000-4000-8000-000000000001");
 const readMs = Date.parse(frozenClock.timestamp());
 const hour = 3_600_000;
 
-const diskless = { name: "web", disks: [], nics: [], snapshotCount: 0 } as unknown as VmDescription;
+const diskless = {
+  name: "web",
+  memoryMiB: 512,
+  vcpus: 1,
+  disks: [],
+  nics: [],
+  hostFiles: [],
+  hostDevices: [],
+  snapshotCount: 0,
+} as unknown as VmDescription;
 
 let store: OpenStore;
 afterEach(async () => {

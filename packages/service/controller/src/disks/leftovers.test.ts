@@ -91,7 +91,7 @@ async function staged(stage: Stage) {
   });
   const world = {
     inventory: { hosts: [{ name: h1 }, { name: h2 }] },
-    clock: { deadline: () => never },
+    clock: { deadline: () => never, timestamp: () => "2026-01-01T00:00:00.000Z" },
     files: (host: string) => ({ ...shellFiles(shell(host)), ...stage.files }),
     hypervisor: (host: string) => ({
       describeVm: async () => disks(uses),

@@ -1,6 +1,6 @@
 import type { FailoverAutomation, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { ServiceLog, Store } from "@trunkline/ports";
-import type { StoredVms } from "../definitions/stored-vms.ts";
+import type { StoredVms } from "../state/stored-vms.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";

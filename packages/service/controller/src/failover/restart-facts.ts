@@ -6,7 +6,7 @@ import { namesOfHost, remembered, translatedPath } from "@trunkline/model";
 import type { HostName, ImageObservation, Snapshot, VmDescription, VmDisk, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import type { StoredVm } from "../definitions/stored-vms.ts";
+import type { StoredVm } from "../state/stored-vms.ts";
 import { isLocalType } from "../facts/disks/disk-place.ts";
 import { openedBy } from "../facts/disks/disk-proofs.ts";
 import { folderOf, identifyFiles } from "../facts/disks/identify-files.ts";

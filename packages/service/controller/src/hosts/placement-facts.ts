@@ -8,7 +8,7 @@ import { holdsMemory, isInStandby, isNamed } from "@trunkline/model";
 import type { HostName, Rule, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import { awayFromController, withFabric, withMatchingVms } from "@trunkline/scheduler";
-import type { StoredVms } from "../definitions/stored-vms.ts";
+import type { StoredVms } from "../state/stored-vms.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import { HostCaches } from "./host-caches.ts";
 import { isOwnVm } from "./own-vm.ts";
