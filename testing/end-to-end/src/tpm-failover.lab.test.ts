@@ -13,8 +13,6 @@ const vm = "5d0c1f0e-7c57-4b0b-9d6a-3a6f1f1b7e11";
 const xml = `<domain type='qemu'><name>vault</name><uuid>${vm}</uuid><memory unit='MiB'>64</memory>
 <os><type arch='x86_64' machine='q35'>hvm</type></os>
 <devices><tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm></devices></domain>`;
-/** The firmware starts the TPM and then leaves it alone. */
-const firmwareMs = 10_000;
 
 describe.skipIf(!isRoot)("a failed host with a TPM", { timeout: 600_000 }, () => {
   let failing: FailingHosts;
@@ -44,7 +42,6 @@ describe.skipIf(!isRoot)("a failed host with a TPM", { timeout: 600_000 }, () =>
       },
       () => JSON.stringify(last),
     );
-    await sleep(firmwareMs);
 
     const secret = randomUUID();
     await (await guestTpm(lab, "h2", "vault")).seal(secret);
@@ -63,7 +60,6 @@ describe.skipIf(!isRoot)("a failed host with a TPM", { timeout: 600_000 }, () =>
     );
     const [target = ""] = await failing.copiesOf("vault");
     expect(await virsh(lab, target, "domstate", "vault")).toBe("running");
-    await sleep(firmwareMs);
     expect(await (await guestTpm(lab, target, "vault")).unseal()).toBe(secret);
   });
 });

@@ -23,8 +23,8 @@ def ask(line):
 LOCALITY, REQUEST, START, BUFFER = 0xfed40008, 0xfed40040, 0xfed4004c, 0xfed40080
 def send(code, handles, parameters=b""):
     password = bytes.fromhex("00000009 40000009 0000 00 0000")
-    body = struct.pack(">%dI" % (1 + len(handles)), code, *handles) + password + parameters
-    command = struct.pack(">HI", 0x8002, 6 + len(body)) + body
+    body = struct.pack(">%dI" % (1 + len(handles)), code, *handles) + (password if handles else b"") + parameters
+    command = struct.pack(">HI", 0x8002 if handles else 0x8001, 6 + len(body)) + body
     ask("writel %#x 1" % LOCALITY); ask("writel %#x 1" % REQUEST)
     ask("write %#x %d 0x%s" % (BUFFER, len(command), command.hex()))
     ask("writel %#x 1" % START)
@@ -36,7 +36,8 @@ def send(code, handles, parameters=b""):
     return answer[10:]
 sized = lambda data: struct.pack(">H", len(data)) + data
 OWNER, PERSISTENT = 0x40000001, 0x81000010
-CREATE_PRIMARY, EVICT_CONTROL, UNSEAL = 0x131, 0x120, 0x15e
+STARTUP, CREATE_PRIMARY, EVICT_CONTROL, UNSEAL = 0x144, 0x131, 0x120, 0x15e
+send(STARTUP, [], bytes(2))
 if action == "seal":
     sealed_data = bytes.fromhex("0008 000b 00000452 0000 0010 0000")
     created = send(CREATE_PRIMARY, [OWNER], sized(sized(b"") + sized(secret)) + sized(sealed_data) + bytes(6))
@@ -51,7 +52,7 @@ export interface GuestTpm {
   unseal(): Promise<string>;
 }
 
-/** Call once for each QEMU process, after its firmware has started the TPM. */
+/** Allows one action for each QEMU process. The VM must have no ACPI, so that its firmware leaves the TPM alone. */
 export async function guestTpm(lab: Lab, host: string, vm: string): Promise<GuestTpm> {
   const name = `${lab.name}-${host}-${vm}-tpm`;
   const monitor = async (execute: string, args: object): Promise<void> => {
