@@ -1,11 +1,12 @@
 /** The scripts here have no single quotes or line breaks, so that every login shell passes them on unchanged. */
 import { known, unknown } from "@trunkline/migration";
-import type { ImageFile, Known } from "@trunkline/migration";
+import type { ImageFile } from "@trunkline/migration";
 import { sharedLimits } from "@trunkline/ports";
 import type { Account, NewImages } from "@trunkline/ports";
-import { errorOutputOf, knownOr, requireSuccess, unknownOnError } from "../../shell/commands.ts";
-import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { errorOutputOf, requireSuccess, unknownOnError } from "../../shell/commands.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
+import { askingShell } from "./ask-shell.ts";
 
 const limits = {
   /** A file system writes only its own tables to reserve room, but a large file has many. */
@@ -29,16 +30,8 @@ const trialScript = [
 ].join(" ");
 
 export function newImages(shell: HostShell): NewImages {
-  const ask = async <Found>(
-    command: readonly string[],
-    signal: AbortSignal,
-    read: (answer: ShellResult) => Found | undefined,
-    timeoutMs?: number,
-  ): Promise<Known<Found>> =>
-    await unknownOnError(async () => {
-      const answer = await runAllowed(shell, command, signal, timeoutMs);
-      return knownOr(answer.status === 0 ? read(answer) : undefined, answer);
-    });
+  const ask: ReturnType<typeof askingShell> = async (command, signal, read, timeoutMs) =>
+    await askingShell(shell)(command, signal, (answer) => (answer.status === 0 ? read(answer) : undefined), timeoutMs);
   return {
     describeFiles: async (paths, signal) =>
       await ask(["stat", "-L", "-c", "file %a %u %g %s %b %B", "--", ...paths], signal, ({ stdout }) => {

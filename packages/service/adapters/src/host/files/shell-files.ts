@@ -2,10 +2,11 @@ import { known, unknown, whyUnknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
-import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import { errorOutputOf, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import { forReading } from "../../shell/host-shell.ts";
-import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
+import { askingShell } from "./ask-shell.ts";
 import { cephImages } from "./ceph-images.ts";
 import { identifyFiles, readInodes } from "./identify-files.ts";
 import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
@@ -27,16 +28,7 @@ const limits = {
 } as const;
 
 export function shellFiles(shell: HostShell): HostFiles {
-  const ask = async <Found>(
-    command: readonly string[],
-    signal: AbortSignal,
-    read: (answer: ShellResult) => Found | undefined,
-    timeoutMs?: number,
-  ): Promise<Known<Found>> =>
-    await unknownOnError(async () => {
-      const answer = await runAllowed(shell, command, signal, timeoutMs);
-      return knownOr(read(answer), answer);
-    });
+  const ask = askingShell(shell);
   return {
     ...shellMarkers(shell),
     ...cephImages(shell),
