@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { firstTokenFile, forgetStoreInUse, noteStoreInUse } from "./lost-store.ts";
+import { firstTokenFile, forgetStoreInUse, noteStoreInUse, refuseEmptyDatabase } from "./lost-store.ts";
 import { openStateStore } from "./state-store.ts";
 
 let state: string;
@@ -39,4 +39,10 @@ it.each([
 it("an empty file in a folder that no controller has used is a first start", async () => {
   losses.empty();
   await expect(open()).resolves.toBeUndefined();
+});
+
+it("an empty database is a first start only in a folder that no controller has used", () => {
+  expect(() => refuseEmptyDatabase(state)).not.toThrow();
+  noteStoreInUse(state);
+  expect(() => refuseEmptyDatabase(state)).toThrow("the database is empty, although a controller has used this folder");
 });

@@ -30,14 +30,25 @@ export function forgetStoreInUse(folder: string): void {
 
 /** @throws store.failed if a controller has used the folder, but the store file is missing or empty. */
 export function refuseLostStore(path: string): void {
-  const traces = tracesIn(dirname(path));
+  if (tracesIn(dirname(path)).length === 0) return;
   const isMissing = !existsSync(path);
-  if (traces.length === 0 || !(isMissing || inspectStore(path).isEmpty)) return;
-  throw new TrunklineError(
-    "store.failed",
-    `the store ${path} is ${isMissing ? "missing" : "empty"}, although a controller has used this folder`,
-    {
-      hint: `Restore a backup with: trunkline store restore FILE. To begin again without settings, users and history, run: ${commandLine(["rm", ...traces])}`,
-    },
-  );
+  if (isMissing || inspectStore(path).isEmpty)
+    refuseLoss(
+      dirname(path),
+      `the store ${path} is ${isMissing ? "missing" : "empty"}`,
+      "trunkline store restore FILE",
+    );
+}
+
+/** @throws store.failed if a controller has used the folder. */
+export function refuseEmptyDatabase(folder: string): void {
+  refuseLoss(folder, "the database is empty", "pg_restore or psql");
+}
+
+function refuseLoss(folder: string, what: string, restore: string): void {
+  const traces = tracesIn(folder);
+  if (traces.length === 0) return;
+  throw new TrunklineError("store.failed", `${what}, although a controller has used this folder`, {
+    hint: `Restore a backup with: ${restore}. To begin again without settings, users and history, run: ${commandLine(["rm", ...traces])}`,
+  });
 }

@@ -13,7 +13,7 @@ import type { Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
 import { journalPath, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
-import { refuseLostStore } from "./lost-store.ts";
+import { refuseEmptyDatabase, refuseLostStore } from "./lost-store.ts";
 
 export type Database = NonNullable<ServiceConfig["store"]>;
 
@@ -42,7 +42,8 @@ export async function openStateStore(options: GlobalOptions, readOnly: boolean):
   const database = databaseOf(stateFolder(options));
   if (database !== undefined) {
     const seals = new Seals(keyFileIn(stateFolder(options)));
-    return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly, seals });
+    const onEmpty = (): void => refuseEmptyDatabase(stateFolder(options));
+    return await openPostgres({ address: databaseClient(database), clock: systemClock, readOnly, seals, onEmpty });
   }
   refuseLostStore(journalPath(options));
   return await openStore({ path: journalPath(options), clock: systemClock, readOnly });

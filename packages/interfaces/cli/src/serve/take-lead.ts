@@ -15,7 +15,7 @@ import type { PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
 import type { AssembleOptions } from "./assemble.ts";
-import { refuseLostStore } from "../access/lost-store.ts";
+import { noteStoreInUse, refuseEmptyDatabase, refuseLostStore } from "../access/lost-store.ts";
 import { databaseOf, rememberDatabase } from "../access/state-store.ts";
 import type { StateStore } from "../access/state-store.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
@@ -61,7 +61,7 @@ export async function takeLead(options: LeadOptions): Promise<Lead | undefined> 
   const address = databaseClient(database);
   const seals = new Seals(keyFileIn(folder));
   const takeOver = async (): Promise<PostgresStore> => {
-    const store = await openPostgres({ address, clock, keptEvents, seals });
+    const store = await openPostgres({ address, clock, keptEvents, seals, onEmpty: () => refuseEmptyDatabase(folder) });
     store.lost.addEventListener("abort", () => {
       endAtOnce(folder, logger, store.lost.reason);
     });
@@ -88,6 +88,7 @@ export async function takeLead(options: LeadOptions): Promise<Lead | undefined> 
       onListening: (url) => {
         port = Number(new URL(url).port);
         writeLocalToken(folder, options.local.secret);
+        noteStoreInUse(folder);
         announceFile(folder, url, fingerprintOf(options.tls));
         logger.info({ url }, "the controller is ready as a follower");
         void notifyReady(`follower at ${url}`, logger);

@@ -22,7 +22,7 @@ import type { Leader } from "./lease.ts";
 import { PostgresAccess } from "./postgres-access.ts";
 import { reachOfOthers, reportReach } from "./reach.ts";
 import type { HostReachCount } from "./reach.ts";
-import { migrate, refuseOlder } from "./schema.ts";
+import { migrate, refuseOlder, versionOf } from "./schema.ts";
 import { storeLimits } from "../limits.ts";
 import { postgresLimits } from "./limits.ts";
 import type { StoreSelf } from "../sql/sql-store.ts";
@@ -38,6 +38,8 @@ export interface PostgresOptions {
   readonly keptEvents?: number;
   /** Absent: secrets can be read only by this process, and those of earlier versions stay as they are. */
   readonly seals?: Seals;
+  /** Is called before anything is written to an empty database, and may throw to refuse it. */
+  readonly onEmpty?: () => void;
 }
 
 export interface PostgresStore extends Store, SharedLogins {
@@ -60,7 +62,7 @@ export async function openPostgres(options: PostgresOptions): Promise<PostgresSt
   const { address, clock, readOnly = false, keptEvents, seals } = options;
   const connections = await openConnections(address);
   try {
-    await prepare(connections, readOnly);
+    await prepare(connections, options);
     const identity = await identityOf(connections);
     const lease = readOnly ? undefined : await Lease.take(connections.lease, clock);
     const store = new OpenedStore(connections, clock, lease, { identity, seals: seals ?? new Seals() }, keptEvents);
@@ -102,9 +104,10 @@ async function identityOf({ readers }: Connections): Promise<string> {
   return hash("sha256", rows[0]?.place ?? "");
 }
 
-async function prepare({ writer }: Connections, readOnly: boolean): Promise<void> {
+async function prepare({ writer }: Connections, { readOnly = false, onEmpty }: PostgresOptions): Promise<void> {
   const client = await writer.connect();
   try {
+    if (onEmpty !== undefined && (await versionOf(client)) === 0) onEmpty();
     await (readOnly ? refuseOlder(client) : migrate(client));
   } finally {
     client.release();

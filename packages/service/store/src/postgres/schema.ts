@@ -104,7 +104,7 @@ async function advance(client: PoolClient, version: number): Promise<void> {
 }
 
 /** @returns 0 for an empty database. @throws store.foreign for tables of other programs and for newer versions. */
-async function versionOf(client: PoolClient): Promise<number> {
+export async function versionOf(client: PoolClient): Promise<number> {
   const { rows } = await client.query<{ readonly name: string }>(
     "select tablename as name from pg_tables where schemaname = current_schema()",
   );

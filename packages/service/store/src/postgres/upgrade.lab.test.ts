@@ -39,6 +39,17 @@ const byNewerVersion = [
   "update trunkline set version = version + 1",
 ];
 
+it("a caller can refuse an empty database, which then stays empty", async () => {
+  const address = await server.schema();
+  const onEmpty = (): never => {
+    throw new Error("lost");
+  };
+  await expect(openPostgres({ address, clock: systemClock, onEmpty })).rejects.toThrow("lost");
+  await expect(open(address, true)).rejects.toThrow("the database is empty");
+  await (await open(address)).close();
+  await (await openPostgres({ address, clock: systemClock, onEmpty })).close();
+});
+
 it("a database is empty or complete for a reader while a controller creates it", async () => {
   const address = await server.schema();
   const connections = await openConnections(address);
