@@ -126,8 +126,13 @@ export async function gatherFacts(
   );
   // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
-  const [parts, whole, { renames, places, checks: renameChecks }] = await Promise.all([readParts, allParts, planned]);
-  const vm = parts?.current ?? (await described);
+  const [parts, whole, plain, { renames, places, checks: renameChecks }] = await Promise.all([
+    readParts,
+    allParts,
+    described,
+    planned,
+  ]);
+  const vm = parts?.current ?? plain;
 
   const frozen =
     vm.hasAgent === true && spec.vm.power === "running" ? source?.isGuestFrozen?.(vm.id, signal) : undefined;
