@@ -418,7 +418,9 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     const balance = async (...args: readonly string[]): Promise<StoragePlan | undefined> =>
       (await new RunningCommand(["storage", "balance", "--json", ...where, ...args]).ended).json as StoragePlan;
     await until(async () => (await balance())?.moves?.length === 1);
-    expect(await balance("--apply")).toMatchObject({ moves: [{ vmName: neighbour, target: "vdb" }], problems: [] });
+    const applied = await balance("--apply");
+    console.info(JSON.stringify(applied));
+    expect(applied).toMatchObject({ moves: [{ vmName: neighbour, target: "vdb" }], problems: [] });
     await until(async () => !(await virsh(lab, host, "domblklist", neighbour, "--inactive")).includes(image));
     service.signal("SIGTERM");
     await service.ended;
