@@ -1,4 +1,7 @@
-/** The rule for VMs that share a network which ends at their host, or whose ports are isolated from each other. Nobody stores or lists it. Pure. */
+/**
+ * Keeps VMs on one host if their network has no uplink, or if their ports are isolated from each other. This rule is
+ * neither stored nor listed. Pure.
+ */
 import type { HostName, Rule, VmObservation } from "@trunkline/model";
 import { implicitRule, isImplicit } from "./implicit-rule.ts";
 
