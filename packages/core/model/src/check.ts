@@ -65,3 +65,7 @@ const namedVms = 5;
 
 /** What a check has found, without its rule and subject. */
 export type CheckOutcome = Pick<CheckResult, "severity" | "message" | "fix">;
+
+/** Joins the fixes of results that must all be resolved. Undefined if none has a fix. */
+export const jointFix = (checks: readonly CheckResult[]): string | undefined =>
+  [...new Set(checks.flatMap(({ fix }) => fix ?? []))].join("; ") || undefined;

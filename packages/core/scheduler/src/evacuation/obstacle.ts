@@ -1,4 +1,4 @@
-import { commandLine, holdsMemory, isBlocked, propertiesOf } from "@trunkline/model";
+import { commandLine, holdsMemory, isBlocked, propertiesOf, jointFix } from "@trunkline/model";
 import type { BlockedVm, CheckResult, HostName, StayOption, VmId, VmObservation } from "@trunkline/model";
 
 type CandidateChecks = BlockedVm["candidates"];
@@ -48,8 +48,8 @@ export function stayOptions(
 ): readonly StayOption[] {
   const fixes = new Map<string, StayOption["kind"]>();
   for (const { checks } of candidates) {
-    const [check] = checks;
-    if (check?.fix !== undefined) fixes.set(check.fix, check.rule === "host-device" ? "detach" : "fix");
+    const fix = jointFix(checks);
+    if (fix !== undefined) fixes.set(fix, checks[0]?.rule === "host-device" ? "detach" : "fix");
   }
   // A shutdown would end a backup.
   const hasJob = candidates.some(({ checks }) => checks.some(({ rule }) => rule === jobRule));

@@ -48,6 +48,8 @@ export interface PortPlaces {
   readonly port: FilePlace;
   /** The VLAN list of the port or of its link group. For a port with unknown VLANs, the line that was not understood. */
   readonly vlans: FilePlace;
+  /** The lists of the link group and of the member, if the member repeats it. A repair must change both. */
+  readonly repeatedVlans?: readonly FilePlace[];
   readonly mtu?: FilePlace;
 }
 

@@ -23,7 +23,7 @@ export interface Problem extends Pick<Finding, "severity" | "certainty" | "subje
 
 type Cause = Problem["causes"][number];
 
-/** Places of one problem. A longer list no longer tells the reader where to start. */
+/** Places of a problem without a repair. A longer list no longer tells the reader where to start. */
 const placesShown = 6;
 const vlansNamed = 8;
 
@@ -63,7 +63,7 @@ export function problemsOf(
       causes: distinct(alike.flatMap((finding) => causesOf(index, finding))),
       places: distinct(
         alike.flatMap((finding) => finding.places ?? placesOf(index, sources, finding, causesOf(index, finding))),
-      ).slice(0, placesShown),
+      ).slice(0, commands.length > 0 ? undefined : placesShown),
       commands,
       advice: [advice, first.advice].filter(Boolean).join("; ") || undefined,
       related: distinct(
@@ -236,7 +236,7 @@ function placesOf(
   const [subject = ""] = subjects;
   const gateway = subjects.find((name) => index.gateway(name) !== undefined);
   const isAboutMtu = rule === "mtu-path" || fix.some(({ kind }) => kind === "set-mtu");
-  const ofCauses = causes.map(({ device, port }): SourcePlace | undefined => {
+  const ofCauses = causes.flatMap(({ device, port }): SourcePlace | readonly SourcePlace[] | undefined => {
     const lines = places.get(device);
     if (lines === undefined) return rowOf(endName({ device, port: port ?? subject })) ?? rowOf(device);
     if (port === undefined) {
@@ -245,7 +245,8 @@ function placesOf(
       return (isAboutGateway ? lines.gateways.get(gateway) : firstVlan) ?? lines.device;
     }
     const own = lines.ports.get(port);
-    return isAboutMtu ? (own?.mtu ?? own?.port) : own?.vlans;
+    if (isAboutMtu) return own?.mtu ?? own?.port;
+    return own?.repeatedVlans ?? own?.vlans;
   });
   const gatewayPlaces = (subject: string) => {
     const { name = "", members = [] } = index.gateway(subject.replace(/^gateway /, "")) ?? {};

@@ -9,27 +9,36 @@ import type { MoveFacts } from "../facts.ts";
 import type { VlanProof } from "./nic-facts.ts";
 import { vlanPacketTest } from "./vlan-packet-test.ts";
 import { vlansTrunked } from "./vlan-trunked.ts";
+import { jointFix } from "@trunkline/model";
 
 export function vlansReachTarget(facts: MoveFacts): readonly CheckResult[] {
   const described = vlansTrunked(facts);
   const { vm } = facts;
   const tested = proofsThatCount(facts).flatMap((proof) => {
     const nics = vm.nics.filter(({ mac }) => mac === proof.mac);
-    const configured = vm.nics.length === 1 ? described : vlansTrunked({ ...facts, vm: { ...vm, nics } });
-    return comparedWithConfiguration(facts, proof, configured);
+    const ofNic = { ...facts, vm: { ...vm, nics } };
+    return comparedWithConfiguration(ofNic, proof, vm.nics.length === 1 ? described : vlansTrunked(ofNic));
   });
   return [...described.flatMap((result) => comparedWithPackets(facts, result)), ...tested];
 }
 
-/** @param configured the results of `vlan-trunked` for the NIC of the proof. */
+/** @param configured the results of `vlan-trunked` for the NIC of the proof, which is the only one in `facts`. */
 function comparedWithConfiguration(
   facts: MoveFacts,
   proof: VlanProof,
   configured: readonly CheckResult[],
 ): readonly CheckResult[] {
   const result = vlanPacketTest(facts, proof);
-  const fault = configured.find((one) => one.severity === "block" && (wasHeard(proof) !== true || wasRead(facts, one)));
-  if (fault !== undefined) return result.severity === "block" ? [{ ...result, fix: fault.fix ?? result.fix }] : [];
+  const faults = configured.filter(
+    (one) => one.severity === "block" && (wasHeard(proof) !== true || wasRead(facts, one)),
+  );
+  if (result.severity === "block") {
+    // The packets start on the source, so a gap on its side stops them too. The alarm about the VM names that gap.
+    const atSource = vlansTrunked({ ...facts, target: facts.source });
+    const fix = jointFix([...faults, ...[...atSource, ...configured].filter(({ severity }) => severity === "warn")]);
+    if (fix !== undefined) return [{ ...result, fix }];
+  }
+  if (faults.length > 0) return result.severity === "block" ? [result] : [];
   const isComplete =
     configured.length > 0 && configured.every(({ severity }) => severity === "pass" || severity === "warn");
   if (!isComplete) return [result];

@@ -52,6 +52,10 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
       defined({
         port: at(own.line),
         vlans: at(line),
+        repeatedVlans:
+          repeatsVlans(port) && vlans.kind === "trunk"
+            ? [logical, own].map((one) => at(one.vlansLine ?? one.line))
+            : undefined,
         mtu: mtuSource.mtuLine === undefined ? undefined : at(mtuSource.mtuLine),
       }),
     );
@@ -120,6 +124,9 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
   return { device: withRouting(device, owner, facts), ports: places, openTrunks };
 }
 
+const repeatsVlans = ({ own, logical, owner }: SwitchPort): boolean =>
+  own !== logical && own.vlansLine !== undefined && ["ios", "nx-os"].includes(owner.config.platform);
+
 /** Members take the settings of their link group. IOS and NX-OS repeat them, and suspend a member that differs. */
 function configuredVlans(
   port: SwitchPort,
@@ -127,7 +134,7 @@ function configuredVlans(
 ): { readonly vlans: ConfiguredVlans; readonly line: number } {
   const { own, logical, owner } = port;
   const lineOf = ({ vlansLine, line }: InterfaceConfig): number => vlansLine ?? line;
-  const repeats = own !== logical && own.vlansLine !== undefined && ["ios", "nx-os"].includes(owner.config.platform);
+  const repeats = repeatsVlans(port);
   const source = repeats && (own.vlans.kind === "unknown" || logical.vlansLine === undefined) ? own : logical;
   const { vlans } = source;
   const far = cabling.farEnd(port)?.logical;
