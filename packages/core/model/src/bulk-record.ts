@@ -18,4 +18,6 @@ export interface BulkStep {
   readonly name: string;
   /** Chosen before the migration is requested, so that a restarted controller finds the migration. */
   readonly move?: MoveId;
+  /** When the guest was asked to shut down. The step then only waits until the VM is off. */
+  readonly askedAt?: string;
 }

@@ -162,6 +162,10 @@ export const errorTable = {
     meaning: "The VM is not running.",
     hint: "Start the VM with: trunkline vm start VM",
   },
+  "vm.paused": {
+    meaning: "The guest is paused or has crashed, so it cannot react to the request.",
+    hint: "Resume the VM first, or end it with: trunkline vm power-off VM",
+  },
   "vm.in-doubt": {
     meaning:
       "The VM may still run on a host that does not answer, or has run on another host. It was not started or resumed, because this could damage its disks.",
@@ -274,6 +278,10 @@ export const errorTable = {
     meaning: "A server refused an alarm. Unless it was a test, Trunkline sends it again at the next check.",
     hint: "Check `alarms` in the configuration file, then send a test with: trunkline alarm test",
   },
+  "maintenance.blocked": {
+    meaning: "No host entered maintenance, because some VMs of these hosts cannot leave.",
+    hint: "See the whole plan with --dry-run. Choose fewer hosts, or start anyway with --allow-blocked (`allowBlocked` in the API).",
+  },
   "batch.refused": {
     meaning: "The batch was not started, usually because some of its VMs cannot migrate to their target.",
     hint: "Fix the problem of each VM, or leave the VM out; trunkline batch run --dry-run shows the whole plan.",
@@ -333,6 +341,10 @@ export const errorTable = {
   "rule.invalid": {
     meaning: "The rule has too few VMs or unsuitable hosts or fault domains, or there are too many rules.",
     hint: "trunkline help rules has an example of each type.",
+  },
+  "pool.exists": {
+    meaning: "A resource pool with that name already exists.",
+    hint: "Choose another name, or edit the existing pool.",
   },
   "pool.unknown": {
     meaning: "There is no resource pool with that name.",

@@ -111,7 +111,9 @@ function proofStep({ hosts, drill, hasMigrated }: SetupFacts): Step {
     title: "Drill",
     ...(drill?.isProblem === true
       ? badVerdict(drill.result)
-      : chosen(drill?.state === "completed", drill?.result ?? "", benefit)),
+      : drill?.state === "completed"
+        ? goodVerdict(drill.result)
+        : { ...notChecked(benefit), isOff: true }),
     ...way("Run the drill", "/events?find=drill", "trunkline drill"),
     hasNoForm: true,
   };

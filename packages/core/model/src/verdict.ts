@@ -17,7 +17,7 @@ export const shownState = ({ state, warning }: StatusVerdict): StatusVerdict["st
   warning === undefined ? state : "bad";
 
 export function verdictLabel(verdict: StatusVerdict): string {
-  if (verdict.isOff === true) return "Off";
+  if (verdict.isOff === true) return verdict.state === "not-checked" ? "Not run" : "Off";
   return verdict.isCritical === true ? "Critical" : verdictLabels[shownState(verdict)];
 }
 

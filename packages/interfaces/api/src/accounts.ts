@@ -11,6 +11,12 @@ const accountName = z
   .min(1)
   .max(limits.hostNameChars)
   .regex(/^[\w.@-]+$/, "use only letters, digits, dots, dashes, underscores and @");
+/** Tasks and the audit log use these names for Trunkline itself. */
+const reservedNames = ["trunkline", "drs", "dpm", "nobody", "preview"];
+const newAccountName = accountName
+  // An address cannot contain "." or ".." as a name, so such an account could not be removed.
+  .refine((name) => !/^\.+$/.test(name), "must not consist of dots only")
+  .refine((name) => !reservedNames.includes(name.toLowerCase()), "is reserved for Trunkline itself");
 const password = z.string().max(limits.passwordCharsMax);
 
 export const accountParams = z.strictObject({ name: accountName });
@@ -58,7 +64,7 @@ export const callerSchema = z
   .meta({ id: "Caller" });
 
 export const newUserBody = z.strictObject({
-  name: accountName,
+  name: newAccountName,
   role,
   password: password.min(limits.passwordCharsMin),
 });
@@ -85,7 +91,7 @@ export const userSchema = z.object({
 export const userListSchema = z.object({ items: z.array(userSchema) });
 
 export const newTokenBody = z.strictObject({
-  name: accountName,
+  name: newAccountName,
   role,
   expiresInDays: z.int().min(1).max(limits.tokenDaysMax).optional().describe("Default: the token does not expire."),
   scopes: scopeList

@@ -24,6 +24,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "managers.ssh": "Change the ssh login to nodes",
   "managers.remove": "Remove manager",
   "maintenance.change": "Change maintenance mode",
+  "maintenance.enter": "Enter maintenance mode",
   "quarantine.change": "Change quarantine",
   "automation.pause": "Pause automation",
   "automation.resume": "Resume automation",

@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { roles } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
-import { timestamp, vmIdText } from "./names.ts";
+import { limits } from "./limits.ts";
+import { plainText, timestamp, vmIdText } from "./names.ts";
 import { pageOf, pageQuery, time, wholeNumber } from "./paging.ts";
 
 export const auditQuery = z.strictObject({
@@ -10,6 +11,7 @@ export const auditQuery = z.strictObject({
   after: wholeNumber(0, Number.MAX_SAFE_INTEGER)
     .optional()
     .describe("Only entries with a higher number. Requires `order=oldest`."),
+  words: plainText(limits.nameChars).optional().describe("Words that must all occur in the entry. Case is ignored."),
   since: time.optional().describe("Only entries from this time on, such as 2026-03-01T12:00:00Z."),
   until: time.optional().describe("Only entries before this time."),
 });

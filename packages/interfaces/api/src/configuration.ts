@@ -23,11 +23,15 @@ const field = z.object({
 export const configurationSchema = z.object({ items: z.array(field) });
 export const settingSchema = field;
 
-export const settingBody = z.strictObject({
+const change = z.strictObject({
   path: z
     .string()
     .min(1)
     .max(200)
     .describe("Path of the setting, with dots between the keys, such as `balance.automation`."),
   value: value.nullable().describe("null: restores the default."),
+});
+
+export const settingBody = change.extend({
+  others: z.array(change).max(200).default([]).describe("Further settings. All are saved together, or none."),
 });

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { hostSchema } from "@trunkline/model/records";
+import { hostEntrySchema } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
 import { ipAddress, networkName, newHostName, plainText, storagePlace } from "./names.ts";
 
@@ -7,7 +7,7 @@ export const quarantineBody = z.strictObject({
   reason: plainText(limits.reasonChars).nullable().describe("Reason for the quarantine. null: ends the quarantine."),
 });
 
-export const hostListSchema = z.object({ items: z.array(hostSchema) });
+export const hostListSchema = z.object({ items: z.array(hostEntrySchema) });
 
 const text = plainText(limits.uriChars);
 const memoryMiBMax = 1_073_741_824;

@@ -8,6 +8,8 @@ import {
   maintenanceFields,
   maintenanceStateSchema,
 } from "@trunkline/model/records";
+import { limits } from "./limits.ts";
+import { hostRef } from "./names.ts";
 
 export const maintenanceBody = z.strictObject({
   action: z.enum(["preview", "enter", "exit"]),
@@ -35,6 +37,21 @@ export const maintenanceBody = z.strictObject({
       "Only for `exit`: moves the VMs back that left the host because of maintenance or a failover. Works after maintenance, too.",
     ),
 });
+
+export const maintenanceGroupBody = z.strictObject({
+  hosts: z.array(hostRef).min(1).max(limits.pageItems).describe("No VM migrates from one of these hosts to another."),
+  moveStopped: z.boolean().default(false).describe("Also moves VMs that are off. By default, their definitions stay."),
+  shutDown: maintenanceBody.shape.shutDown.describe(
+    "Names or UUIDs of VMs that are shut down and started on another host if they cannot move while they run.",
+  ),
+  allowBlocked: z
+    .boolean()
+    .default(false)
+    .describe("Starts even if some VMs cannot leave. By default, nothing starts."),
+  dryRun: z.boolean().default(false).describe("Returns the plan, and changes nothing."),
+});
+
+export const maintenanceGroupAnswer = z.object({ evacuations: z.array(evacuationSchema) });
 
 export const maintenanceAnswer = z.discriminatedUnion("action", [
   z.object({ action: z.literal("preview"), plan: evacuationPlanSchema }),

@@ -12,7 +12,7 @@ export const plainText = (maxChars: number) =>
     .string()
     .min(1)
     .max(maxChars)
-    .regex(/^[^\p{Cc}\p{Cs}]+$/u, "control characters are not allowed");
+    .regex(/^[^\p{Cc}\p{Cs}]*$/u, "control characters are not allowed");
 
 const branded = <T extends string>(schema: z.ZodString): z.ZodType<T, string> =>
   schema as unknown as z.ZodType<T, string>;

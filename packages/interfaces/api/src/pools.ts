@@ -26,6 +26,12 @@ export const poolBody = z.strictObject({
     .default(true)
     .describe("Members may reserve more than the pool does. The rest is reserved from the parent."),
   ...claims,
+  vms: z
+    .array(plainText(limits.nameChars))
+    .max(limits.ruleVms)
+    .optional()
+    .describe("Names or UUIDs of all VMs of the pool. New members leave their previous pool. Absent: unchanged."),
+  isNew: z.boolean().default(false).describe("Refuses the request if the pool exists."),
 });
 
 export const poolVmsBody = z.strictObject({

@@ -47,6 +47,7 @@ export const redfishUrl = plainText(limits.uriChars)
   .refine((text) => URL.canParse(text), "expected https://ADDRESS or https://ADDRESS:PORT");
 
 export const newPowerControlBody = z.strictObject({
+  isNew: z.boolean().default(false).describe("Refuses the request if the host has a control of this method."),
   control: z.discriminatedUnion("method", [
     z.strictObject({
       method: z.literal("ipmi"),

@@ -43,6 +43,7 @@ export const taskListQuery = z.strictObject({
   problems: z.enum(["only"]).optional().describe("`only`: failed tasks and events that report a problem."),
   about: plainText(limits.nameChars).optional().describe("Name of a host or VM, UUID of a VM, or ID of a migration."),
   by: plainText(limits.nameChars).optional().describe("User or automation."),
+  names: z.enum(["parts"]).optional().describe("`parts`: `about` and `by` may be parts of names."),
   words: plainText(limits.nameChars).optional().describe("Words that must all occur in the entry. Case is ignored."),
   since: time.optional().describe("Only entries from this time on, such as 2026-03-01T12:00:00Z."),
   until: time.optional().describe("Only entries before this time."),

@@ -26,6 +26,7 @@ export const vmNamesSchema = z.object({ items: z.array(vmNameSchema) });
 export const vmListQuery = z.strictObject({
   ...vmFilters,
   migrating: z.enum(["once"]).optional().describe("`once`: list a migrating VM only on the host where it runs."),
+  tasks: z.enum(["only"]).optional().describe("`only`: list only VMs that have a current task."),
   sort: z.enum(vmSortKeys).default("name"),
   order: z.enum(["ascending", "descending"]).default("ascending"),
   ...pageQuery,
@@ -40,5 +41,7 @@ export const vmListSchema = z.object({
 
 export const vmCopiesSchema = z.object({
   id: vmIdText,
+  vm: vmEntrySchema.describe("The entry of the host on which the VM is."),
   copies: z.array(vmEntrySchema).describe("One entry per host that has the VM. During a migration, there are two."),
+  strayCopies: z.array(vmEntrySchema).describe("Entries of further hosts that no migration explains."),
 });

@@ -32,6 +32,12 @@ export const mainCommands: readonly string[] = [
   "setting",
 ];
 
+export const mainName = (command: Command): string | undefined =>
+  [command.name(), ...command.aliases()].find((name) => mainCommands.includes(name));
+
+/** Commands that the help lists only under `network` and `host`. */
+export const secondNames: readonly string[] = ["switch", "power-control", "power-account"];
+
 const under = (heading: string, groups: readonly Omit<CommandGroup, "heading">[]): readonly CommandGroup[] =>
   groups.map((group) => ({ ...group, heading }));
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { commandGroups, mainCommands } from "./command-groups.ts";
+import { commandGroups, mainCommands, secondNames } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { outline } from "./outline.ts";
 import { buildProgram, outlinedProgram } from "./program.ts";
@@ -26,7 +26,7 @@ describe("the command tree", () => {
     const listed = async (which: "main" | "all") =>
       (await outlinedProgram(which)).helpInformation().match(/(?<=^ {2})[a-z][\w-]+/gm);
     expect(await listed("main")).toEqual(mainCommands);
-    expect(await listed("all")).toHaveLength(outline.length);
+    expect(await listed("all")).toHaveLength(outline.length - secondNames.length);
     expect(await namesIn("network", "check")).toEqual(["fabric"]);
   });
 

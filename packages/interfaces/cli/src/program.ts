@@ -2,7 +2,7 @@ import { Command, Help, Option } from "commander";
 import { chooseOwnHosts } from "./access/own-hosts.ts";
 import { chooseServiceFolder } from "./access/installed-service.ts";
 import { chooseSimulation } from "./access/running-simulation.ts";
-import { commandGroups, mainCommands } from "./command-groups.ts";
+import { commandGroups, secondNames, mainName } from "./command-groups.ts";
 import type { CommandGroup } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { version } from "./version.ts";
@@ -59,9 +59,6 @@ function subcommandTerm(command: Command): string {
   return command.parent?.parent === null ? (mainName(command) ?? command.name()) : [command.name(), ...names].join(" ");
 }
 
-const mainName = (command: Command): string | undefined =>
-  [command.name(), ...command.aliases()].find((name) => mainCommands.includes(name));
-
 /** Command tree with names and descriptions only. It is sufficient for command lines without a command. */
 export async function outlinedProgram(listed: "main" | "all" = "main"): Promise<Command> {
   const { outline } = await import("./outline.ts");
@@ -75,11 +72,12 @@ export async function outlinedProgram(listed: "main" | "all" = "main"): Promise<
       },
     },
   ]);
-  if (listed === "all") return outlined;
+  const isListed = (command: Command): boolean =>
+    listed === "all" ? !secondNames.includes(command.name()) : mainName(command) !== undefined;
   return outlined.configureHelp({
     ...outlined.configureHelp(),
     formatHelp: (command, helper) => {
-      helper.visibleCommands = ({ commands }) => commands.filter((one) => mainName(one) !== undefined);
+      helper.visibleCommands = ({ commands }) => commands.filter(isListed);
       return Help.prototype.formatHelp.call(helper, command, helper);
     },
   });

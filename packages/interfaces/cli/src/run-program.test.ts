@@ -70,6 +70,10 @@ describe("an unknown word", () => {
     },
   );
 
+  it("leads to the help under the current name of a command", async () => {
+    expect((await run("network", "history", "--zzz")).errors).toContain("trunkline network history --help");
+  });
+
   it("leads only to commands that exist", async () => {
     const program = await buildProgram();
     const exists = (command: Command | undefined, [word, ...rest]: readonly string[]): boolean =>

@@ -2,14 +2,21 @@ import { carries } from "@trunkline/fabric";
 import type { PortVlans } from "@trunkline/fabric";
 import type { ValueChange } from "@trunkline/model";
 
-/** Compares the fields of `after` with those of `before`, and names them by `prefix` and their path. */
+/** Compares the fields of both objects, and names them by `prefix` and their path. */
 export function changesOf(before: object, after: object, prefix = ""): readonly ValueChange[] {
-  const old = new Map<string, unknown>(Object.entries(before));
-  return Object.entries(after).flatMap(([name, value]: [string, unknown]) => {
-    const [was, is] = [textOf(old.get(name)), textOf(value)];
-    return was === is ? [] : [{ what: `${prefix}${name}`, before: was, after: is }];
+  const [old, current] = [new Map(fieldsOf(before, prefix)), new Map(fieldsOf(after, prefix))];
+  return [...new Set([...current.keys(), ...old.keys()])].flatMap((what) => {
+    const [was, is] = [textOf(old.get(what)), textOf(current.get(what))];
+    return was === is ? [] : [{ what, before: was, after: is }];
   });
 }
+
+const fieldsOf = (values: object, prefix: string): readonly (readonly [string, unknown])[] =>
+  Object.entries(values).flatMap(([name, value]: [string, unknown]) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? fieldsOf(value, `${prefix}${name}.`)
+      : [[`${prefix}${name}`, value] as const],
+  );
 
 export const secretChange = (what: string): ValueChange => ({ what, before: null, after: null });
 

@@ -36,6 +36,9 @@ import type { Refusal } from "./problems.ts";
 import { resolveNames } from "./resolve-names.ts";
 import type { DispatcherOptions } from "./server-options.ts";
 import type { SocketAnswer } from "./sockets.ts";
+import { auditedValues } from "./audited-values.ts";
+import type { RequestFields } from "./audited-values.ts";
+import { changesOf } from "./changed-values.ts";
 
 type Answer = { readonly status: number | string; readonly body: unknown } | SocketAnswer;
 
@@ -80,13 +83,19 @@ export class Dispatcher {
     request.params = resolved.params;
     const lastEventId = request.headers["last-event-id"];
     const handler = this.#handlers[id] as (call: unknown) => Promise<Answer>;
-    return await handler({
+    const fields: RequestFields = { ...(resolved.body as object), ...(resolved.params as object) };
+    // The handler reports an unknown object.
+    const values = async () => await Promise.try(() => auditedValues[id]?.(plane, fields)).catch(() => undefined);
+    const before = id in auditedValues ? await values() : undefined;
+    const answer = await handler({
       ...call,
       ...resolved,
       requestId: request.id,
       signal: AbortSignal.any([call.signal, clock.deadline(answerMsOf(id))]),
       lastEventId: typeof lastEventId === "string" ? lastEventId : undefined,
     });
+    if (before !== undefined) call.note({ changes: changesOf(before, (await values()) ?? before) });
+    return answer;
   }
 
   /** Adds an action to the audit log and to the list of tasks. @throws store.failed */
@@ -142,6 +151,7 @@ const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   "moves.create",
   "batches.create",
   "maintenance.change",
+  "maintenance.enter",
   "fabric.test",
   "rules.add",
   "compatibility.show",

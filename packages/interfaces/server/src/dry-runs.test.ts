@@ -82,6 +82,7 @@ const cases: { readonly [Id in ActionId]: Case<Id> } = {
   "power.change": { input: { params: { name: h9 }, body: { action: "wake" } } },
   "quarantine.change": { input: { params: { name: h9 }, body: { reason: "a fan has failed" } } },
   "maintenance.change": { input: { params: { name: h9 }, body: { action: "enter" } } },
+  "maintenance.enter": { input: { body: { hosts: [h9] } } },
   "hosts.remove": { input: { params: { name: h9 } } },
   "automation.pause": { input: { body: { reason: "change freeze" } } },
   "automation.resume": { input: {} },

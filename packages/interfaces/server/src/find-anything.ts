@@ -4,12 +4,13 @@
  * any notation, VLANs match as `vlan 40` or by number.
  */
 import type { Fabric, PortVlans } from "@trunkline/fabric";
-import type { HostName, SearchHit, Snapshot, StoragePool, VmId, VmObservation } from "@trunkline/model";
+import type { HostName, SearchHit, Snapshot, StoragePool, VmId, VmObservation, CurrentTask } from "@trunkline/model";
 
 export interface SearchSources {
   readonly snapshot: Snapshot;
   readonly addresses: ReadonlyMap<VmId, readonly string[]>;
   readonly fabric: Fabric | null;
+  readonly taskOf?: (vm: VmObservation) => CurrentTask | null;
   readonly pools?: readonly StoragePool[];
 }
 
@@ -51,7 +52,7 @@ export function findAnything(sources: SearchSources, text: string, limit: number
   for (const candidate of unnamedVlan(words, fabric)) consider(candidate, candidate.text);
   const hosts = new Map(snapshot.hosts.map(({ name }) => [String(name), name]));
   return best.map(({ subject }) =>
-    "found" in subject ? subject.found(hosts) : foundVm(subject, addressesOf(subject)),
+    "found" in subject ? subject.found(hosts) : foundVm(subject, addressesOf(subject), sources.taskOf?.(subject)),
   );
 }
 
@@ -126,19 +127,22 @@ function textOfVm(vm: VmObservation, addresses: readonly string[]): string {
 
 const noAddresses: readonly string[] = [];
 
-const hostsOf = ({ hosts }: Snapshot): readonly Candidate[] =>
-  hosts.map(({ name, uri, figures, manager }) => ({
+function hostsOf({ hosts, inventory }: Snapshot): readonly Candidate[] {
+  const bridges = new Map(inventory.hosts.map(({ name, virtualSwitch }) => [name, virtualSwitch?.bridge ?? ""]));
+  return hosts.map(({ name, uri, figures, manager }) => ({
     name,
-    text: textOf(name, figures?.hostname ?? "", uri),
+    text: textOf(name, figures?.hostname ?? "", uri, bridges.get(name) ?? ""),
     found: () => ({ kind: "host", name, what: "host", host: name, ...(manager !== undefined && { isManaged: true }) }),
   }));
+}
 
 function foundVm(
   { id, name, host, power, isLastSeen, allows }: VmObservation,
   addresses: readonly string[],
+  task: CurrentTask | null | undefined,
 ): SearchHit {
   const state = isLastSeen ? `last known state: ${power}` : power;
-  const what = [`VM on ${host}`, state, ...addresses].join(", ");
+  const what = [`VM on ${host}`, state, ...(task ? [task.label.toLowerCase()] : []), ...addresses].join(", ");
   return { kind: "vm", name, what, vm: id, host, ...(allows !== undefined && { isManaged: true }) };
 }
 

@@ -34,6 +34,7 @@ function messageOf(issue: z.core.$ZodRawIssue): string | undefined {
 }
 
 function boundText(origin: string, relation: string, bound: number): string {
+  if (origin === "string" && relation === "at least" && bound === 1) return "must not be empty";
   if (origin === "string") return `must have ${relation} ${countText(bound, "character")}`;
   return origin === "array"
     ? `must have ${relation} ${countText(bound, "entry", "entries")}`

@@ -5,8 +5,8 @@
  */
 import { z } from "zod";
 import type { ReadInputOf, Settled, VmSortKey } from "@trunkline/api";
-import { withoutMigrationCopies } from "@trunkline/model";
-import type { Snapshot, VmEntry, VmId, VmName, VmObservation } from "@trunkline/model";
+import type { ActivityView } from "@trunkline/controller";
+import type { VmEntry, VmId, VmName, VmObservation } from "@trunkline/model";
 import { cursorOf, placeOf } from "./cursors.ts";
 import { asMac } from "./find-anything.ts";
 
@@ -14,6 +14,7 @@ export type VmListQuery = ReadInputOf<"vms.list", "query">;
 type VmFilters = ReadInputOf<"vms.names", "query">;
 
 export interface VmSources {
+  readonly view: ActivityView;
   readonly addresses: ReadonlyMap<VmId, readonly string[]>;
   readonly runningSince: (vm: VmObservation) => string | undefined;
   readonly nowMs: number;
@@ -30,7 +31,9 @@ type SortValue = string | number | null;
 type Place = readonly [value: SortValue, id: string, host: string];
 
 /** @throws request.invalid */
-export function vmPage(snapshot: Snapshot, sources: VmSources, query: Settled<VmListQuery>): VmPage {
+export function vmPage(sources: VmSources, query: Settled<VmListQuery>): VmPage {
+  const { view } = sources;
+  const { snapshot } = view;
   const { sort, order, limit, cursor } = query;
   const after = cursor === undefined ? undefined : placeIn(cursor, sort, order);
   const isWanted = filterOf(query, sources);
@@ -39,8 +42,8 @@ export function vmPage(snapshot: Snapshot, sources: VmSources, query: Settled<Vm
   const comes = order === "ascending" ? compare : (one: Place, other: Place) => compare(other, one);
   const first: { readonly vm: VmObservation; readonly place: Place }[] = [];
   let total = 0;
-  for (const vm of query.migrating === "once" ? withoutMigrationCopies(snapshot.vms) : snapshot.vms) {
-    if (!isWanted(vm)) continue;
+  for (const vm of query.migrating === "once" ? view.vms() : snapshot.vms) {
+    if (!isWanted(vm) || (query.tasks === "only" && !view.hasTask(vm))) continue;
     total += 1;
     const place: Place = [valueOf(vm), vm.id, vm.host];
     const last = first.at(-1);
@@ -64,21 +67,19 @@ export function vmPage(snapshot: Snapshot, sources: VmSources, query: Settled<Vm
   };
 }
 
-export const entryOf = (vm: VmObservation, { addresses, runningSince }: VmSources): VmEntry => ({
+export const entryOf = (vm: VmObservation, { addresses, runningSince, view }: VmSources): VmEntry => ({
   ...vm,
   addresses: addresses.get(vm.id),
   runningSince: runningSince(vm),
+  activity: view.ofVm(vm),
 });
 
-/** Lists each matching VM once. A migrating VM has two entries in the snapshot, and the running one counts. */
-export function vmNames({ vms }: Snapshot, sources: VmSources, filters: Settled<VmFilters>): readonly VmName[] {
-  const isWanted = filterOf(filters, sources);
-  const found = new Map<VmId, VmObservation>();
-  for (const vm of vms) {
-    const known = found.get(vm.id);
-    if (isWanted(vm) && (known === undefined || vm.power === "running")) found.set(vm.id, vm);
-  }
-  return [...found.values()]
+/** Lists each matching VM once. */
+export function vmNames(sources: VmSources, filters: Settled<VmFilters>): readonly VmName[] {
+  const { view } = sources;
+  const matching = Map.groupBy(view.vms().filter(filterOf(filters, sources)), ({ id }) => id);
+  return [...matching.values()]
+    .flatMap((copies) => copies.find((copy) => copy === view.copyOf(copy.id)) ?? copies.slice(0, 1))
     .map(({ id, name, host, power, persistent }) => ({ id, name, host, power, persistent }))
     .toSorted((one, other) => compareValues(one.name, other.name));
 }

@@ -58,6 +58,11 @@ export const limits = {
   namesInCommand: 20,
   /** Time for which the result of an action on many VMs stays visible. */
   bulkResultMs: 600_000,
+  listedGroups: 20,
+  /** Time in which an equal request counts as the repetition of one whose answer was lost. */
+  unansweredMs: 600_000,
+  /** Evacuations that began within this time belong to one request. */
+  sameRequestMs: 5_000,
   vmsOnMap: 1_000,
   /** If the summary of the map has more hosts than this, it draws them small and without their VMs. */
   hostsWithVms: 6,

@@ -103,6 +103,11 @@ const { mailPassword, webhookUrl, webhookToken } = secretPaths;
 const mailPrefix = "alarms.mail.";
 const isOfMail = ([path]: readonly [string, unknown]): boolean => path.startsWith(mailPrefix);
 
+interface SettingChange {
+  readonly path: string;
+  readonly value: SettingValue | null;
+}
+
 export class LiveConfig {
   readonly #file: ServiceConfig;
   readonly #written: ReadonlySet<string>;
@@ -156,8 +161,39 @@ export class LiveConfig {
     });
   }
 
-  /** @param value null restores the default. @throws setting.invalid, setting.fixed */
-  async change(path: string, value: SettingValue | null): Promise<LiveValue> {
+  /**
+   * @param value null restores the default.
+   * @param others further settings. All are checked together, and saved together or not at all.
+   * @throws setting.invalid, setting.fixed
+   */
+  async change(path: string, value: SettingChange["value"], others: readonly SettingChange[] = []): Promise<LiveValue> {
+    const changes = [{ path, value }, ...others];
+    const stored = changes.reduce((before, change) => this.#changed(before, change), this.#stored);
+    const now = this.#with(stored);
+    if (now === undefined) {
+      const wrong = changes.find((one) => this.#problemWith(stored, one.path) !== undefined)?.path ?? path;
+      const field = this.#changeableField(wrong);
+      const why = this.#problemWith(stored, wrong) ?? `expected ${field.takes}`;
+      throw new TrunklineError("setting.invalid", `${wrong}: ${why}`, {
+        hint: field.meaning,
+        details: { path: wrong },
+      });
+    }
+    await this.#store.putSettings(stored);
+    [this.#stored, this.#now] = [stored, now];
+    const changed = this.list().find((candidate) => candidate.path === path);
+    if (changed !== undefined) return changed;
+    throw new TypeError(`the setting ${path} is missing in the list of settings`);
+  }
+
+  #changed(stored: Settings, { path, value }: SettingChange): Settings {
+    const { isList } = this.#changeableField(path);
+    const { [path]: _, ...others } = stored;
+    const isEntry = isList && (typeof value === "string" || typeof value === "number");
+    return value === null ? others : { ...others, [path]: isEntry ? [String(value)] : plainValue(path, value) };
+  }
+
+  #changeableField(path: string): ReturnType<typeof configFields>[number] {
     const field = configFields().find((candidate) => candidate.path === path);
     const choice = `These settings can be changed while the controller runs: ${[...changeable].join(", ")}`;
     if (field === undefined) throw new TrunklineError("setting.fixed", `there is no setting ${path}`, { hint: choice });
@@ -169,19 +205,7 @@ export class LiveConfig {
       throw new TrunklineError("setting.fixed", `${path} is set in the configuration file, which has precedence`, {
         hint: "Change it in the file and restart the controller, or remove it from the file and repeat the command.",
       });
-    const { [path]: _, ...others } = this.#stored;
-    const isEntry = field.isList && (typeof value === "string" || typeof value === "number");
-    const stored = value === null ? others : { ...others, [path]: isEntry ? [String(value)] : plainValue(path, value) };
-    const now = this.#with(stored);
-    if (now === undefined) {
-      const why = this.#problemWith(stored, path) ?? `expected ${field.takes}`;
-      throw new TrunklineError("setting.invalid", `${path}: ${why}`, { hint: field.meaning });
-    }
-    await this.#store.putSettings(stored);
-    [this.#stored, this.#now] = [stored, now];
-    const changed = this.list().find((candidate) => candidate.path === path);
-    if (changed !== undefined) return changed;
-    throw new TypeError(`the setting ${path} is missing in the list of settings`);
+    return field;
   }
 
   /** True if the configuration file sets the mail server, which then cannot be changed here. */

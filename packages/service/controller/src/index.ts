@@ -35,3 +35,4 @@ export { bytesPerSampleAt } from "./traffic/sample-host.ts";
 export { testHostsOnce } from "./readiness/test-hosts.ts";
 export type { LabelledReadiness } from "./readiness/test-hosts.ts";
 export { pausedGuests } from "./moves/paused-guests.ts";
+export type { ActivityView } from "./plane/activity-plane.ts";

@@ -57,6 +57,7 @@ export function keepViews(parts: ViewParts): void {
   parts.events.onAppend(({ event }) => {
     if (event.kind === "vm" || event.kind === "host") outdate([event.host]);
     else if (event.kind === "host-reach" && event.reach.kind === "up") outdate([event.host]);
+    else if (event.kind === "disk-move" && event.phase === "completed") storage.known.outdateSpace(event.host);
     else if (event.kind === "disk-move") storage.known.outdate([event.host]);
     else if (event.kind === "action") known.outdate();
     if (!withoutProblems.has(event.kind)) renew();

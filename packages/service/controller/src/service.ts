@@ -105,8 +105,12 @@ import { livePolicy } from "./moves/judged-move.ts";
 import { Drills } from "./drill/drills.ts";
 import { withoutDrill } from "./drill/without-drill.ts";
 import { HostMarks } from "./hosts/host-marks.ts";
+import { isOwnVm } from "./hosts/own-vm.ts";
+import { canSleepAndWake } from "./power/power-plan.ts";
+import { Activities } from "./state/activities.ts";
 
 export class Service implements ControlPlane {
+  readonly activities: Activities;
   readonly collector: Collector;
   readonly cluster: ClusterView;
   readonly hosts: HostRequests;
@@ -375,7 +379,7 @@ export class Service implements ControlPlane {
       moves: queue,
     });
     // Balancing and standby wait for a drill as they do for updates.
-    const isUpdating = (): boolean => this.updates.isOpen() || this.drills.isRunning;
+    const isUpdating = (): boolean => this.updates.isUnderWay() || this.drills.isRunning;
     const balance = new BalanceLoop({
       world,
       store,
@@ -410,7 +414,24 @@ export class Service implements ControlPlane {
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
     const placements = new PlacementTracker({ world, store, log, unfinished, snapshot: allHosts });
+    const activities: Activities = new Activities({
+      snapshot: () => failover.withoutOldCopies(allHosts()),
+      intents,
+      unfinished,
+      batches,
+      taskLog,
+      diskJobs: () => diskQueue.jobs(),
+      bulkVms: () => this.bulk.unfinishedVms(),
+      updateRun: () => this.updates.newest,
+      waitingRestart: (vm) => failover.waitingRestart(vm),
+      isSwitching: (vm) => vms.isSwitching(vm),
+      isOwnVm: (vm) => isOwnVm(world, vm),
+      isOff: (host) => failover.isOff(host) || isAsleep(host),
+      canSleepAndWake: (host) => canSleepAndWake(world, host),
+    });
+    this.activities = activities;
     this.moves = new MoveRequests({
+      activities,
       stopSignal,
       intents,
       cluster,
@@ -449,7 +470,7 @@ export class Service implements ControlPlane {
       isAsleep,
       moves: this.moves,
       stopSignal,
-      diskMoveOf: (vm) => diskQueue.begunOf(vm)?.request,
+      activities,
     });
 
     this.collector = collector;
@@ -501,6 +522,7 @@ export class Service implements ControlPlane {
     this.ssh = sshRequests(world);
     this.switches = switchRequests(world);
     this.hosts = new HostRequests({
+      activities,
       world,
       stopSignal,
       intents,
@@ -537,6 +559,7 @@ export class Service implements ControlPlane {
       setAutostart: vms.setAutostart.bind(vms),
     };
     this.bulk = new BulkTasks({
+      activities,
       world,
       store,
       log,
@@ -557,6 +580,7 @@ export class Service implements ControlPlane {
     this.batches = batchRequests;
     this.balance = balance;
     this.rules = new RuleController({
+      activities,
       world,
       intents,
       cluster,

@@ -15,10 +15,10 @@ import {
   taskOfMove,
   taskOfUpdate,
   withReason,
+  copiedRatio,
 } from "@trunkline/model";
 import type { HostName, MoveId, TaskRecord, UpdateRun, WaitReason } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
-import { isRunOpen } from "@trunkline/scheduler";
 import type { Parts } from "./components.ts";
 import type { DiskMovePlane } from "./plane/disk-move-plane.ts";
 import type { MovePlane } from "./plane/control-plane.ts";
@@ -61,12 +61,7 @@ export function taskKinds(parts: KindParts): TaskKinds {
       find: async (key) => described(await store.journal.findMove(moveId(key)), taskOfMove),
       live: (task) => {
         const { waitsFor, progress } = queue.unfinished.queueStatusOf(moveOf(task));
-        const total = progress?.memoryTotalBytes ?? 0;
-        return standing(
-          task,
-          waitsFor,
-          progress === null || total === 0 ? null : 1 - progress.memoryRemainingBytes / total,
-        );
+        return standing(task, waitsFor, copiedRatio(progress));
       },
       cancel: async (task, actor) => await moves.cancel(moveOf(task), actor),
     },
@@ -126,12 +121,8 @@ export function taskKinds(parts: KindParts): TaskKinds {
       cancel: async (task, actor) => await power.controller.cancelStandby(hostOf(task), task, actor),
     },
     update: {
-      unfinished: async () => {
-        const run = updates.newest;
-        return run === undefined || !isRunOpen(run)
-          ? []
-          : [{ task: describeRun(run), children: childrenOfRun(parts, run) }];
-      },
+      unfinished: async () =>
+        updates.openRuns().map((run) => ({ task: describeRun(run), children: childrenOfRun(parts, run) })),
       find: async (key) => described(await store.intents.findUpdateRun(key), describeRun),
       cancel: async ({ id }, actor) => await updates.stop(taskKey(id), actor),
     },

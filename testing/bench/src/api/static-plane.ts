@@ -1,7 +1,8 @@
 /** A controller with a static snapshot. Rejects all changes. */
-import type { ControlPlane } from "@trunkline/controller";
+import type { ActivityView, ControlPlane } from "@trunkline/controller";
 import { TrunklineError, hostName, noFindings, notChecked, vmId } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
+import { hostActivity, vmActivity } from "@trunkline/scheduler";
 
 export function staticPlane(hosts: number, vms: number): ControlPlane {
   const snapshot = snapshotOf(hosts, vms);
@@ -9,7 +10,18 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     throw new TrunklineError("service.unavailable", "this benchmark cluster is read-only");
   };
   const refuse = async (): Promise<never> => refuseNow();
+  const byId = new Map(snapshot.vms.map((vm) => [vm.id, vm]));
+  const idle = { tasks: [], vmTasks: [], activeVms: [], canSleepAndWake: false };
+  const view: ActivityView = {
+    snapshot,
+    vms: () => snapshot.vms,
+    copyOf: (id) => byId.get(id),
+    hasTask: () => false,
+    ofVm: (vm) => vmActivity({ vm }),
+    ofHost: (host) => ({ ...host, activity: hostActivity({ ...idle, host }) }),
+  };
   return {
+    activities: { now: () => view },
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
     readiness: { test: async () => undefined },
     slowdowns: { of: async () => [] },
@@ -71,6 +83,8 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       setNames: refuse,
       remove: refuse,
       previewEvacuation: refuse,
+      previewEvacuations: refuse,
+      enterMaintenanceOf: refuse,
       enterMaintenance: refuse,
       exitMaintenance: refuse,
       returnVms: refuse,

@@ -22,7 +22,11 @@ export interface VirtualService extends AsyncDisposable {
   readonly token: string;
   readonly client: Client;
   readonly cluster: SimulatedCluster;
+  readonly controller: Service;
+  readonly clock: VirtualClock;
   readonly pass: (ms: number) => Promise<void>;
+  /** Stops virtual time, also for requests, until `work` ends. `work` may advance `clock` itself. */
+  readonly frozen: (work: () => Promise<void>) => Promise<void>;
 }
 
 const limits = {
@@ -66,14 +70,14 @@ export async function startVirtualService(spec: ClusterSpec, seed: number): Prom
     readiness: () => ({ isReady: true, why: "" }),
     pages: fileURLToPath(pagesFolder),
   });
-  const state = { waiting: 0, isRunning: true };
+  const state = { waiting: 0, isRunning: true, isFrozen: false, step: Promise.resolve() };
   app.server.on("request", ({ url = "" }, response) => {
     if (!url.startsWith("/api/") || url.startsWith("/api/v1/events")) return;
     state.waiting += 1;
     response.once("close", () => void (state.waiting -= 1));
   });
   const driving = (async () => {
-    while (state.isRunning) await (state.waiting > 0 ? clock.pass(stepMs) : pause(5));
+    while (state.isRunning) await (state.step = state.waiting > 0 && !state.isFrozen ? clock.pass(stepMs) : pause(5));
   })();
   const waitFor = async (work: Promise<unknown>): Promise<void> => {
     state.waiting += 1;
@@ -87,6 +91,13 @@ export async function startVirtualService(spec: ClusterSpec, seed: number): Prom
     token,
     client: createClient({ transport: fetchTransport(url), token }),
     cluster,
+    controller: service,
+    clock,
+    frozen: async (work) => {
+      state.isFrozen = true;
+      await state.step;
+      await work().finally(() => void (state.isFrozen = false));
+    },
     pass: async (ms) => await waitFor(clock.sleep(ms, new AbortController().signal)),
     [Symbol.asyncDispose]: async () => {
       await app.close();

@@ -54,6 +54,7 @@ const batchStep = plannedStep
       .describe("`moving`: the migration was requested, and may still be queued."),
     move: moveIdText.nullable(),
     why: z.string().nullable(),
+    skippedBy: z.string().optional().describe("User who cancelled only this migration. Absent: nobody."),
     reason: z.string().optional().describe("Reason for the migration, from automation. Absent: none given."),
   });
 export interface BatchStep extends RecordOf<typeof batchStep> {}

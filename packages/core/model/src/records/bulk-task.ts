@@ -10,6 +10,7 @@ export type BulkAction = z.output<typeof bulkActionSchema>;
 export const bulkPlanSchema = record("BulkPlan", {
   action: bulkActionSchema,
   vms: z.number().describe("Number of VMs that the action changes."),
+  names: z.array(z.string()).optional().describe("Names of all VMs that the action changes."),
   skipped: z
     .array(
       z.object({
@@ -49,8 +50,10 @@ export const bulkTaskSchema = record("BulkTask", {
     .enum(["running", "completed", "failed", "cancelled"])
     .describe("`failed`: the action failed for at least one VM. All others were handled."),
   vms: z.number(),
-  done: z.number(),
+  done: z.number().describe("VMs that have reached the requested state. After a shutdown, they are off."),
   failed: z.number(),
+  skipped: z.number().optional().describe("VMs whose action was cancelled after it had been requested. Absent: none."),
+  skippedBy: z.string().optional().describe("The first user who cancelled the action of a VM. Absent: nobody."),
   failures: z.array(failure).describe("The first failures."),
   cancelledBy: z.string().optional().describe("User who cancelled the task. No further VM begins. Absent: nobody."),
 });

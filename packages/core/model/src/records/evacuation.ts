@@ -62,6 +62,7 @@ const evacuatedVm = z.object({
   blockedSince: timestamp
     .optional()
     .describe("Time since which no host can take the VM. It leaves by itself when one can. Absent: it is not blocked."),
+  skippedBy: z.string().optional().describe("User who cancelled the VM's migration. Absent: nobody."),
   countedMove: z.string().optional().describe("ID of the last migration that used up an attempt."),
   reached: z
     .literal(false)
@@ -173,10 +174,12 @@ export const planFields = {
 
 export const evacuationPlanSchema = record("EvacuationPlan", {
   host: hostNameText,
+  hosts: z.array(hostNameText).optional().describe("All hosts that the plan empties. Absent: only `host`."),
+  waitsFor: z.string().optional().describe("Why no migration of the plan would start now. Absent: nothing known."),
   ...planFields,
   managerStep: managerStepField,
   waves: z
-    .array(z.array(plannedMoveSchema))
+    .array(z.array(plannedMoveSchema.extend({ source: hostNameText.optional().describe("Absent: `host`.") })))
     .describe("The migrations of one wave run in parallel. The waves run one after the other."),
   predictedMs: z.number().describe("Sum of the longest migration of each wave."),
   failoverCapacity: verdictSchema

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { holdKinds, holdOwners } from "../hosts/host-hold.ts";
 import { hostNameText, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { hostActivitySchema } from "./activity.ts";
 import { hostManagerSchema } from "./manager.ts";
 import { powerStateSchema } from "./vm.ts";
 
@@ -116,3 +117,6 @@ export const hostSchema = record("Host", {
     .describe("Why the host accepts no VMs, most important reason first. Absent or empty: the host accepts VMs."),
 });
 export interface HostObservation extends RecordOf<typeof hostSchema> {}
+
+export const hostEntrySchema = record("HostEntry", { ...hostSchema.shape, activity: hostActivitySchema });
+export interface HostEntry extends RecordOf<typeof hostEntrySchema> {}

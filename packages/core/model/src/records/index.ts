@@ -2,6 +2,7 @@
  * Records that the API returns. Each is declared once, as a schema from which its type is derived. Only the API loads
  * this entry. `@trunkline/model` exports just the types, so that commands start without zod.
  */
+export * from "./activity.ts";
 export * from "./alarm.ts";
 export * from "./balance.ts";
 export * from "./drill.ts";

@@ -52,6 +52,7 @@ export const updateOptionFields = {
     .max(1_000)
     .optional()
     .describe("Packages that the updates may remove, besides old kernels. Absent: none."),
+  now: z.boolean().optional().describe("Ignores the update window, and goes before a run that only waits. Absent: no."),
   acceptLicenses: z.boolean().optional().describe("Accepts the licenses that updates ask for. Absent: no."),
 };
 const options = z.object(updateOptionFields);

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { vmActivitySchema } from "./activity.ts";
 import { managedActionsSchema } from "./manager.ts";
 
 export const powerStateSchema = z.enum(["running", "paused", "shutoff", "crashed", "other"]);
@@ -116,6 +117,7 @@ export const vmEntrySchema = record("VmEntry", {
   runningSince: timestamp
     .optional()
     .describe("Last start or restart of the guest. A migration does not change it. Absent: unknown, or not running."),
+  activity: vmActivitySchema,
 });
 export interface VmEntry extends RecordOf<typeof vmEntrySchema> {}
 

@@ -11,7 +11,9 @@ export function taskOfBatch(batch: Batch, at: string): TaskRecord {
   const left = new Set(steps.flatMap((step) => (step.state === "moved" ? [] : [step.vm])));
   const moved = vms.size - left.size;
   const failed = steps.find((step) => step.state === "failed");
-  const failure = failed === undefined ? undefined : `${failed.name}: ${failed.why ?? "failed"}`;
+  const skipped = steps.find((step) => step.skippedBy !== undefined);
+  const named = failed ?? skipped;
+  const failure = named === undefined ? undefined : `${named.name}: ${named.why ?? "failed"}`;
   return newTask(
     {
       id: taskId("batch", id),
@@ -27,7 +29,8 @@ export function taskOfBatch(batch: Batch, at: string): TaskRecord {
       ),
       progress: vms.size > 0 ? moved / vms.size : null,
       requestedAt,
-      cancelledBy: calledOff?.by,
+      // A cancelled task begins no further work, so a skip counts only at the end.
+      cancelledBy: calledOff?.by ?? (state === "cancelled" ? skipped?.skippedBy : undefined),
     },
     at,
   );
@@ -47,7 +50,9 @@ export const bulkTitles: Readonly<Record<BulkAction, string>> = {
 export function taskOfBulk(bulk: BulkTask): TaskRecord {
   const { id, action, requestedBy, requestedAt, endedAt, state, vms, done, failed, failures, cancelledBy } = bulk;
   const [first] = failures;
-  const counts = `${done} of ${countText(vms, "VM")} done${failed === 0 ? "" : `, ${failed} failed`}`;
+  const { skipped = 0, skippedBy } = bulk;
+  const others = [...(failed > 0 ? [`${failed} failed`] : []), ...(skipped > 0 ? [`${skipped} cancelled`] : [])];
+  const counts = [`${done} of ${countText(vms, "VM")} done`, ...others].join(", ");
   return newTask(
     {
       id: taskId("bulk", id),
@@ -56,9 +61,9 @@ export function taskOfBulk(bulk: BulkTask): TaskRecord {
       title: bulkTitles[action],
       state,
       result: first === undefined ? counts : `${counts}. ${first.name}: ${first.why}`,
-      progress: vms > 0 ? (done + failed) / vms : null,
+      progress: vms > 0 ? (done + failed + skipped) / vms : null,
       requestedAt,
-      cancelledBy,
+      cancelledBy: cancelledBy ?? (state === "cancelled" ? skippedBy : undefined),
     },
     endedAt ?? requestedAt,
   );

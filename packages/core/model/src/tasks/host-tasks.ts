@@ -17,6 +17,8 @@ export function taskOfEvacuation(evacuation: Evacuation, at: string): TaskRecord
   const leaving = vms.filter((vm) => vm.state !== "stays");
   const moved = leaving.filter((vm) => vm.state === "moved").length;
   const stuck = leaving.find((vm) => vm.state === "stuck");
+  const isSkipped = stuck !== undefined && leaving.every((vm) => vm.state !== "stuck" || vm.skippedBy !== undefined);
+  const unfinished = isSkipped ? "cancelled" : "failed";
   const count = countText(leaving.length, "VM");
   // The first record of an evacuation has no VMs yet.
   const isStarting = state === "running" && leaving.length === 0;
@@ -30,7 +32,7 @@ export function taskOfEvacuation(evacuation: Evacuation, at: string): TaskRecord
       actor: requestedBy,
       title: evacuationTitle(evacuation),
       object: hostObject(host),
-      state: ({ done: "completed", running: "running", stuck: "failed", cancelled: "cancelled" } as const)[state],
+      state: ({ done: "completed", running: "running", stuck: unfinished, cancelled: "cancelled" } as const)[state],
       result: stuck === undefined ? counts : `${counts}. ${stuck.name}: ${stuck.why ?? "blocked"}`,
       progress: leaving.length > 0 ? moved / leaving.length : null,
       requestedAt,

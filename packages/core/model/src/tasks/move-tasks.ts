@@ -75,3 +75,11 @@ function problemOf({ reached, failure, outcome, checks }: MoveReport): string | 
   const block = outcome === "refused" ? checks.find(({ severity }) => severity === "block") : undefined;
   return failure?.message ?? block?.message;
 }
+
+/** Share of the guest's memory that has been copied. It can decrease between rounds because the guest keeps writing. */
+export function copiedRatio(
+  progress: { readonly memoryTotalBytes: number; readonly memoryRemainingBytes: number } | null,
+): number | null {
+  if (progress === null || progress.memoryTotalBytes === 0) return null;
+  return 1 - progress.memoryRemainingBytes / progress.memoryTotalBytes;
+}

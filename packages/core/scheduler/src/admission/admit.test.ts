@@ -103,9 +103,7 @@ describe("admission", () => {
     const waiting = [waitingMove("m1", "vm1 h1 h2", { origin: "drs", priority: 50 }), waitingMove("m2", "vm1 h1 h3")];
     const { starts, reasons } = verdict({ waiting, automation: paused });
     expect(starts).toEqual(["m2"]);
-    expect(reasons["m1"]?.[0]).toBe(
-      "paused: automation is paused by ada since 2026-11-22T10:00:00.000Z (audit), and this migration was requested by drs",
-    );
+    expect(reasons["m1"]?.[0]).toBe("paused: automation is paused by ada: audit");
   });
 
   it("respects the budgets of the inventory", () => {

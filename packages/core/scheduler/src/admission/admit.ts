@@ -15,10 +15,10 @@
  *    later ones of their own VM.
  * 7. Every waiting move has at least one reason.
  */
-import { countText } from "@trunkline/model";
+import { countText, pauseText } from "@trunkline/model";
 import { pathFinder } from "@trunkline/fabric";
 import type { PathFinder } from "@trunkline/fabric";
-import type { Asked, Automation, MoveId, Network, VmId, WaitReason, MoveOrigin } from "@trunkline/model";
+import type { Asked, Automation, MoveId, Network, VmId, WaitReason } from "@trunkline/model";
 import { Ledger, isFull, isHeldByUnsettled, isReserved, take } from "./ledger.ts";
 import type { Claim, MoveClaim, Budget } from "./ledger.ts";
 import { limits } from "../limits.ts";
@@ -50,9 +50,8 @@ class ReasonTexts {
     return full.map((budget) => remembered(this.#full, budget, fullReason));
   }
 
-  paused({ by, since, reason }: Paused, origin: MoveOrigin): WaitReason {
-    const message = `automation is paused by ${by} since ${since} (${reason}), and this migration was requested by ${origin}`;
-    return { kind: "paused", subject: "automation", message };
+  paused(automation: Paused): WaitReason {
+    return { kind: "paused", subject: "automation", message: pauseText(automation) };
   }
 
   #vm(move: MoveClaim, before: MoveClaim): WaitReason {
@@ -212,10 +211,7 @@ export function admit(input: AdmissionInput): Admission {
   if (!automation.paused) return { start, waiting: queued };
   const heldBack = waitingRequests.filter(isHeldBack).map(({ request }) => ({
     id: request.id,
-    waitsFor: [
-      texts.paused(automation, request.asked.origin),
-      ...texts.reasons(request, ledger.claimOf(request), busy.get(request.vm)),
-    ],
+    waitsFor: [texts.paused(automation), ...texts.reasons(request, ledger.claimOf(request), busy.get(request.vm))],
   }));
   return { start, waiting: [...queued, ...heldBack] };
 }

@@ -5,6 +5,9 @@
  */
 import { holdsMemory } from "@trunkline/model";
 import type { BulkAction, BulkPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { currentCopy } from "../activity/current-copy.ts";
+import { vmRefusal } from "../activity/vm-activity.ts";
+import type { VmFacts } from "../activity/vm-activity.ts";
 import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { cheapestFirst, Rooms } from "../placement/rooms.ts";
@@ -22,8 +25,8 @@ export interface BulkInput {
   readonly mayVanish: boolean;
   /** True if a migration also moves VMs that are off. */
   readonly mayBeOff?: boolean;
-  /** The VM in which the controller runs. */
-  readonly ownVm?: VmId | undefined;
+  /** Returns the work that concerns a VM. Absent: none. */
+  readonly factsOf?: (vm: VmObservation) => VmFacts;
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly pace?: BulkPace;
@@ -56,40 +59,45 @@ export function planBulk(input: BulkInput): BulkChoice {
     names: some.slice(0, limits.namedVms).map(({ name }) => name),
   }));
   const predictedMs = isMigration ? duration?.totalMs() : undefined;
-  return { plan: { action: input.action, vms: vms.length, skipped, hosts, predictedMs }, vms };
+  return {
+    plan: { action: input.action, vms: vms.length, names: vms.map(({ name }) => name), skipped, hosts, predictedMs },
+    vms,
+  };
 }
 
-/** One entry per VM. Prefers the copy that runs, because a migrating or restarted VM exists on two hosts. */
+/** One entry per VM, because a migrating or restarted VM exists on two hosts. */
 function copiesOf({ vms, snapshot }: BulkInput): ReadonlyMap<VmId, VmObservation> {
   const wanted = new Set(vms);
-  const best = new Map<VmId, VmObservation>();
-  for (const vm of snapshot.vms) {
-    if (!wanted.has(vm.id)) continue;
-    const known = best.get(vm.id);
-    if (known === undefined || rankOf(vm) < rankOf(known)) best.set(vm.id, vm);
-  }
-  return new Map([...wanted].flatMap((id) => (best.has(id) ? [[id, best.get(id)] as [VmId, VmObservation]] : [])));
+  const copies = Map.groupBy(
+    snapshot.vms.filter(({ id }) => wanted.has(id)),
+    ({ id }) => id,
+  );
+  return new Map(
+    [...wanted].flatMap((id) => {
+      const all = copies.get(id) ?? [];
+      const vm = currentCopy(all.some(isCurrent) ? all.filter(isCurrent) : all);
+      return vm === undefined ? [] : [[id, vm] as const];
+    }),
+  );
 }
 
-const rankOf = (vm: VmObservation): number => Number(vm.isLastSeen) * 2 + Number(!holdsMemory(vm));
+const isCurrent = ({ isLastSeen }: VmObservation): boolean => !isLastSeen;
 
 function whyNot(
-  { action, target, mayVanish, mayBeOff = false, ownVm }: BulkInput,
+  { action, target, mayVanish, mayBeOff = false, factsOf = (vm) => ({ vm }) }: BulkInput,
   vm: VmObservation,
   moving: ReadonlySet<VmId>,
 ): string | undefined {
-  if (vm.allows?.some((allowed) => allowed === action) === false) return `Use ${vm.manager ?? "its manager"} for this`;
+  const refusal = vmRefusal(factsOf(vm), action);
+  if (refusal?.code === "host.managed") return refusal.summary;
   if (vm.isLastSeen) return `${vm.host} is unreachable`;
   if (moving.has(vm.id)) return "A migration is already running or queued";
-  const isActive = holdsMemory(vm);
-  if (action === "start") return isActive ? "Already running" : undefined;
-  const movesOffline = action === "migrate" && mayBeOff && vm.power === "shutoff";
-  if (!isActive && !movesOffline) return "Not running";
+  if (refusal !== null) return refusal.summary;
+  if (action === "migrate") {
+    if (!holdsMemory(vm) && !(mayBeOff && vm.power === "shutoff")) return "Not running";
+    return vm.host === target ? `Already on ${target}` : undefined;
+  }
   const stops = action === "shutdown" || action === "power-off";
-  if (vm.id === ownVm && (stops || action === "suspend")) return "Trunkline runs in this VM, and would stop with it";
-  if (action === "suspend") return vm.power === "paused" ? "Already suspended" : undefined;
-  if (action === "resume") return vm.power === "paused" ? undefined : "Not suspended";
-  if (action === "migrate") return vm.host === target ? `Already on ${target}` : undefined;
   return stops && !vm.persistent && !mayVanish ? "Transient: the VM would be deleted when it stops" : undefined;
 }
 

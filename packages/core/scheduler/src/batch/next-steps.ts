@@ -10,6 +10,7 @@
  * INVARIANTS
  * - A step is requested once, after all steps in its `after` have completed and all steps in its `roomAfter` have
  *   ended.
+ * - A migration that a user cancels is no failure. Only the steps that depend on it are cancelled, too.
  * - After the batch is cancelled, no further step is requested.
  * - If the network does not reach a VM on its target, no further VM of the batch goes there.
  * - The batch ends when no step waits or moves.
@@ -77,6 +78,9 @@ function ended(step: BatchStep, known: ReadonlyMap<MoveId, BatchMove>, { calledO
   if (end === undefined || end === null) return step;
   if (end.outcome === "completed" && end.isCutOff !== true) return { ...step, state: "moved" };
   const isTakenBack = calledOff !== null && end.outcome === "cancelled";
+  const { skippedBy } = end;
+  if (!isTakenBack && skippedBy !== undefined)
+    return { ...step, state: "called-off", skippedBy, why: `skipped by ${skippedBy}` };
   const why = isTakenBack ? calledOff.why : (end.why ?? `its migration was ${end.outcome}`);
   // Load balancing drops a migration whose reason has ended.
   const isDropped = origin === "drs" && end.outcome === "cancelled";

@@ -12,7 +12,7 @@ export interface MoveEnd {
   readonly why: string | null;
   /** The VM runs on the target, but the network cannot reach it. No further VM should move there. */
   readonly isCutOff?: true;
-  /** User who cancelled this migration of an evacuation. The VM is not tried again. */
+  /** User who cancelled this migration of an evacuation or a batch. The VM is not tried again. */
   readonly skippedBy?: string;
 }
 

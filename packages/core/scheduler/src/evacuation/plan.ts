@@ -1,24 +1,38 @@
 /** Previews an evacuation, which is a batch of all running VMs of the host without requested targets. Pure. */
-import { holdsMemory } from "@trunkline/model";
-import type { BlockedVm, EvacuationPlan, HostName, PlannedMove, Snapshot, VmObservation } from "@trunkline/model";
+import { holdsMemory, pauseText } from "@trunkline/model";
+import type {
+  BlockedVm,
+  EvacuationPlan,
+  HostName,
+  PlannedMove,
+  Snapshot,
+  VmObservation,
+  PlannedStep,
+} from "@trunkline/model";
 import { batchQuestions, planBatch } from "../batch/plan.ts";
 import type { BatchInput } from "../batch/plan.ts";
 import { stayOptions } from "./obstacle.ts";
 import type { PlacementQuestion } from "../placement/place-vms.ts";
+import { maintenanceHold } from "../host/record.ts";
 
 export interface EvacuationInput extends Omit<BatchInput, "specs"> {
   readonly host: HostName;
+  /** Further hosts that the same request empties. */
+  readonly others?: readonly HostName[] | undefined;
   readonly movesStopped?: boolean;
 }
 
 /** Answer all questions first: a VM without a result for its best host is listed as blocked. */
 export function planEvacuation(input: EvacuationInput): EvacuationPlan {
   const { steps, waves, blocked, predictedMs, network } = planBatch(asBatch(input));
-  const moveOf = ({ vm, name, target, predicted, reason, isOff, copiedDiskBytes }: PlannedMove): PlannedMove => {
+  const hosts = hostsOf(input);
+  const moveOf = ({ vm, name, source, target, predicted, reason, isOff, copiedDiskBytes }: PlannedStep) => {
     const verdict = input.verdictOf(vm, target);
     const { diskMoves, shutsDown } = (copiedDiskBytes === undefined ? undefined : verdict?.withCopy) ?? verdict ?? {};
-    return { vm, name, target, predicted, reason, isOff, copiedDiskBytes, diskMoves, shutsDown };
+    const move: PlannedMove = { vm, name, target, predicted, reason, isOff, copiedDiskBytes, diskMoves, shutsDown };
+    return hosts.length > 1 ? { ...move, source } : move;
   };
+  const { automation } = input.snapshot;
   const leaving = leavingVms(input);
   const off = new Set(leaving.flatMap((vm) => (holdsMemory(vm) ? [] : [vm.id])));
   const optionsOf = ({ vm: id, candidates }: BlockedVm): BlockedVm["options"] => {
@@ -27,6 +41,8 @@ export function planEvacuation(input: EvacuationInput): EvacuationPlan {
   };
   return {
     host: input.host,
+    ...(hosts.length > 1 && { hosts }),
+    ...(automation.paused && { waitsFor: pauseText(automation) }),
     blocked: blocked.flatMap((vm) => (off.has(vm.vm) ? [] : [{ ...vm, options: optionsOf(vm) }])),
     waves: waves.map((wave) => wave.flatMap((step) => steps.filter((one) => one.step === step).map(moveOf))),
     stays: byName([
@@ -50,38 +66,48 @@ const asBatch = (input: EvacuationInput): BatchInput => ({
   specs: leavingVms(input).map((vm) => ({ vm, after: [], mayBeOff: true })),
 });
 
-/** Marks the host as in maintenance, because rules ignore VMs on such hosts. */
-function whileEmptied({ host, snapshot }: EvacuationInput): Snapshot {
-  const hosts = snapshot.hosts.map((each) =>
-    each.name === host && each.maintenance === "no" ? { ...each, maintenance: "entering" as const } : each,
-  );
+const hostsOf = ({ host, others = [] }: EvacuationInput): readonly HostName[] => [host, ...others];
+
+/** Marks the hosts as in maintenance, so that rules ignore their VMs, and none of them is a target. */
+function whileEmptied(input: EvacuationInput): Snapshot {
+  const { snapshot } = input;
+  const emptied = hostsOf(input);
+  const hosts = snapshot.hosts.map((each) => {
+    if (!emptied.includes(each.name) || each.maintenance !== "no") return each;
+    const hold = { ...maintenanceHold(each.name, "", ""), why: "this request empties it", fix: "leave this host out" };
+    const closed = emptied.length > 1 && { holds: [hold, ...(each.holds ?? [])] };
+    return { ...each, maintenance: "entering" as const, ...closed };
+  });
   return { ...snapshot, hosts };
 }
 
-function leavingVms({ host, snapshot, arrivals, movesStopped }: EvacuationInput): readonly VmObservation[] {
+function leavingVms(input: EvacuationInput): readonly VmObservation[] {
+  const { snapshot, arrivals, movesStopped } = input;
+  const hosts = hostsOf(input);
   const onTheirWay = new Set(arrivals.map((arrival) => arrival.vm));
   return snapshot.vms.filter(
     (vm) =>
-      vm.host === host &&
+      hosts.includes(vm.host) &&
       !onTheirWay.has(vm.id) &&
       (holdsMemory(vm) || whyStays(vm, snapshot, movesStopped) === undefined),
   );
 }
 
-function staysOf({ host, snapshot, arrivals, movesStopped }: EvacuationInput): EvacuationPlan["stays"] {
+function staysOf(input: EvacuationInput): EvacuationPlan["stays"] {
+  const { snapshot, arrivals, movesStopped } = input;
+  const hosts = hostsOf(input);
   const targets = new Map(arrivals.map((arrival) => [arrival.vm, arrival.target]));
   return snapshot.vms
-    .filter((vm) => vm.host === host)
+    .filter((vm) => hosts.includes(vm.host))
     .flatMap((vm) => {
       const target = targets.get(vm.id);
       const stays = holdsMemory(vm) ? undefined : whyStays(vm, snapshot, movesStopped);
       if (stays !== undefined)
         return [{ vm: vm.id, name: vm.name, why: stays, options: stayOptions(vm, [], () => undefined) }];
       if (target === undefined) return [];
-      const why =
-        target === host
-          ? "it is still arriving, and will be migrated away afterwards"
-          : `its migration to ${target} is already requested`;
+      const why = hosts.includes(target)
+        ? "it is still arriving, and will be migrated away afterwards"
+        : `its migration to ${target} is already requested`;
       return [{ vm: vm.id, name: vm.name, why }];
     });
 }

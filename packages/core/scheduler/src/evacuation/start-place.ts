@@ -23,6 +23,8 @@ export interface StartQuestion {
   readonly asleep: ReadonlySet<HostName>;
   /** A failed host that is proven off, and on which the VM was stopped. The VM starts from its stored definition. */
   readonly failedHome?: HostName | undefined;
+  /** The host to which a user last migrated the VM. The VM stays there if it fits and no rule objects. */
+  readonly placedOn?: HostName | undefined;
   /** Why the definition cannot leave its host; absent: it can. */
   readonly tie?: string;
   /** Why the host cannot take the definition; null: it can. Undefined: not checked yet. */
@@ -69,6 +71,10 @@ export function startPlaceOf(question: StartQuestion): StartAnswer {
   for (const candidate of ranked) {
     const { host } = candidate;
     const isHome = own.has(host);
+    if (!isHome && home !== undefined && home.host === question.placedOn && home.ruleCost === candidate.ruleCost) {
+      others.set(host, `a user has migrated the VM to ${home.host}`);
+      continue;
+    }
     if (
       !isHome &&
       home !== undefined &&

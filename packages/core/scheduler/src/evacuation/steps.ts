@@ -389,6 +389,7 @@ class Observer {
         state: givenUp(entry),
         target: null,
         attempts,
+        skippedBy: end.skippedBy,
         why: `${end.skippedBy} cancelled its migration`,
       };
     }

@@ -40,7 +40,11 @@ export interface ReserveChange {
   /** Rules that the restarts must keep. Default: none. */
   readonly rules?: readonly Rule[];
   /** A host that enters maintenance, and the new hosts of its VMs. */
-  readonly without?: { readonly host: HostName; readonly moves: readonly Pick<Arrival, "vm" | "target">[] };
+  readonly without?: {
+    readonly host: HostName;
+    readonly others?: readonly HostName[] | undefined;
+    readonly moves: readonly Pick<Arrival, "vm" | "target">[];
+  };
 }
 
 interface Failure {
@@ -157,7 +161,7 @@ function changed(snapshot: Snapshot, { arrivals = [], starts, without }: Reserve
 
 export function afterEvacuation(
   snapshot: Snapshot,
-  { host: emptied, moves }: NonNullable<ReserveChange["without"]>,
+  { host: emptied, others = [], moves }: NonNullable<ReserveChange["without"]>,
 ): Snapshot {
   const targets = new Map(moves.map(({ vm, target }) => [vm, target]));
   const takenMiB = new Map<HostName, number>();
@@ -169,7 +173,8 @@ export function afterEvacuation(
   });
   const hosts = snapshot.hosts.map((host): HostObservation => {
     const { name, figures } = host;
-    if (name === emptied) return { ...host, maintenance: "in", holds: undefined, standby: undefined };
+    if (name === emptied || others.includes(name))
+      return { ...host, maintenance: "in", holds: undefined, standby: undefined };
     return {
       ...host,
       figures: figures && { ...figures, memoryFreeMiB: figures.memoryFreeMiB - (takenMiB.get(name) ?? 0) },

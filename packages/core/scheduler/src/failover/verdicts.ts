@@ -127,7 +127,9 @@ export function unprotectedText(unprotected: readonly UnprotectedVm[]): string {
   const [first] = unprotected;
   if (first === undefined) return "";
   const explain = commandLine`trunkline failover explain ${first.host}`;
-  return `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: ${explain}`;
+  const why =
+    first.why.includes(first.name) || unprotected.length === 1 ? first.why : `for ${first.name}, ${first.why}`;
+  return `${namesOf(unprotected)} would not restart, because ${why}. Show the plan with: ${explain}`;
 }
 
 const namesOf = (vms: readonly { readonly name: string }[]): string => listText(vms.map(({ name }) => name));

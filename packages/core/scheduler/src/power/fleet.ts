@@ -60,7 +60,10 @@ export class Fleet {
     const count = this.#count - Number(isCounted);
     const threadsLeft = this.#threads - (isCounted ? this.#threadsOf(without) : 0);
     const memoryLeftMiB = this.#memoryMiB - (isCounted ? this.#memoryOf(without) : 0);
-    const failing = `if ${countText(failoverHosts, "host")} ${failoverHosts === 1 ? "fails" : "fail"}`;
+    const failing =
+      failoverHosts === 0
+        ? "without the host"
+        : `if ${countText(failoverHosts, "host")} ${failoverHosts === 1 ? "fails" : "fail"}`;
     if (count === 0) return reserve("no host would be left to run VMs");
     if (count <= failoverHosts)
       return reserve(

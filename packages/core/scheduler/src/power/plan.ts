@@ -253,7 +253,7 @@ class Planner {
       const minutes = [wokeMs, settings.sleepWindowMs].map((ms) => Math.round(ms / 60_000));
       return {
         kind: "rested",
-        message: `${host} woke ${minutes[0]} min ago; no host enters standby within ${minutes[1]} min`,
+        message: `${host} ${minutes[0] === 0 ? "has just woken" : `woke ${minutes[0]} min ago`}; no host enters standby within ${minutes[1]} min`,
       };
     }
     return undefined;
@@ -322,19 +322,34 @@ class Planner {
     else this.#held.set(name, this.#actions.some(({ action }) => action === "wake") ? wakesOthers : betterOthers);
   }
 
+  /** Counts every host that is on, also one that accepts no VMs: it uses power, and its VMs still run there. */
   #figures(trial: WhatIf): FleetFigures {
     const { outlook } = this.#input;
-    const watts = this.#cluster.hosts.reduce((sum, _, host) => {
+    const on = { hosts: 0, threads: 0, memoryMiB: 0 };
+    let watts = 0;
+    for (const [host, { name, threads, assignableMiB }] of this.#cluster.hosts.entries()) {
       const { figures } = this.#poweredAt(host);
-      return sum + (this.#fleet.awake[host] === 1 ? wattsOf(figures, trial.cpuRatioOf(host)) : figures.asleepWatts);
-    }, 0);
+      const isOn = this.#fleet.awake[host] === 1 || this.#isOnButClosed(name);
+      watts += isOn ? wattsOf(figures, trial.cpuRatioOf(host)) : figures.asleepWatts;
+      if (!isOn) continue;
+      on.hosts += 1;
+      on.threads += threads;
+      on.memoryMiB += assignableMiB;
+    }
     return {
-      awakeHosts: this.#fleet.count,
-      cpuRatio: outlook.nowThreads / Math.max(1, this.#fleet.threads),
-      memoryRatio: this.#demand(0).memoryMiB / Math.max(1, this.#fleet.memoryMiB),
+      awakeHosts: on.hosts,
+      cpuRatio: on.threads === 0 ? 0 : outlook.nowThreads / on.threads,
+      memoryRatio: on.memoryMiB === 0 ? 0 : this.#demand(0).memoryMiB / on.memoryMiB,
       score: trial.score(),
       watts,
     };
+  }
+
+  /** A silent host counts as on, because its VMs count, too. */
+  #isOnButClosed(name: HostName): boolean {
+    const phase = this.#phaseOf(name);
+    const isPlannedOff = this.#actions.some(({ host, action }) => host === name && action === "standby");
+    return !isPlannedOff && (phase === "awake" || phase === "emptying" || phase === "checking");
   }
 
   #whatIf(threads: number): WhatIf {

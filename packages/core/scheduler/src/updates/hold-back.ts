@@ -1,4 +1,4 @@
-import { isBefore, timestampAfter } from "@trunkline/model";
+import { isBefore, timestampAfter, pauseText } from "@trunkline/model";
 import type { AlarmRecord, HostName, Snapshot, UpdateRun, Timeline } from "@trunkline/model";
 import { isWithinHours } from "../power/hours.ts";
 import { assumedHostMs } from "./duration.ts";
@@ -34,7 +34,7 @@ export function whyNoNextHost({
   timeZone,
 }: HoldBackInput): string | null {
   const { automation, hosts } = snapshot;
-  if (automation.paused) return `automation is paused by ${automation.by}: ${automation.reason}`;
+  if (automation.paused) return pauseText(automation);
   const isOpenIn = (ms: number): boolean => isWithinHours(hours, timeZone, timestampAfter(snapshot.takenAt, ms));
   const window = updateWindowText(hours, timeZone);
   if (!isOpenIn(0)) return window;

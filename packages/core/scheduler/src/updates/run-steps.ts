@@ -2,11 +2,7 @@ import type { UpdateRun, UpdatedHost, Moment } from "@trunkline/model";
 import { continuedHost, inUpdatePhase, stoppedHost } from "./host-steps.ts";
 import type { HostUpdateStep } from "./host-steps.ts";
 import { unconfirmedRemovals } from "./need.ts";
-
-export const currentHostsOf = ({ hosts }: Pick<UpdateRun, "hosts">): readonly UpdatedHost[] =>
-  hosts.filter(({ phase }) => phase !== "waiting" && phase !== "done" && phase !== "failed");
-
-export const isRunOpen = ({ state }: Pick<UpdateRun, "state">): boolean => state === "running" || state === "paused";
+import { currentHostsOf } from "@trunkline/model";
 
 /**
  * Ends the run, or begins its next host if no other host is being updated.
@@ -17,7 +13,10 @@ export function nextRunStep(run: UpdateRun, now: Moment, heldBack: string | null
   const failed = run.hosts.find(({ phase }) => phase === "failed");
   if (failed !== undefined) return { ...run, state: "stopped", why: `${failed.host}: ${failed.why ?? "it failed"}` };
   const next = run.hosts.find(({ phase }) => phase === "waiting");
-  if (next === undefined) return { ...run, state: "completed", why: null };
+  if (next === undefined) {
+    const late = run.stoppedBy === null ? null : `${run.stoppedBy} stopped the run, but its last host had to finish`;
+    return { ...run, state: "completed", why: late };
+  }
   if (run.stoppedBy !== null) return { ...run, state: "stopped", why: `stopped by ${run.stoppedBy}` };
   const updated = updatedHosts(run);
   const { pause } = run.options;

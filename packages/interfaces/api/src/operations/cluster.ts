@@ -6,11 +6,13 @@ import {
   hostProfileSchema,
   hostSystemSchema,
   hostUpdatesSchema,
+  hostEntrySchema,
   hostSchema,
   rememberedNamesSchema,
   snapshotSchema,
   automationStepSchema,
   vmTrafficSchema,
+  evacuationPlanSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
 import {
@@ -22,7 +24,13 @@ import {
   quarantineBody,
 } from "../hosts.ts";
 import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
-import { maintenanceAnswer, maintenanceBody, maintenanceSchema } from "../maintenance.ts";
+import {
+  maintenanceAnswer,
+  maintenanceBody,
+  maintenanceSchema,
+  maintenanceGroupAnswer,
+  maintenanceGroupBody,
+} from "../maintenance.ts";
 import { hostRef, plainText, vmRef } from "../names.ts";
 import { operationsOf } from "../operation.ts";
 import { snapshotQuery } from "../snapshot.ts";
@@ -48,9 +56,9 @@ export const clusterOperations = operationsOf({
     path: "/api/v1/hosts/:name",
     role: "viewer",
     acts: "no",
-    summary: "Returns a host.",
+    summary: "Returns a host with its current task and its allowed actions.",
     params: hostParams,
-    answers: { 200: hostSchema },
+    answers: { 200: hostEntrySchema },
     errors: ["host.unknown"],
   },
   "hosts.profile": {
@@ -207,6 +215,25 @@ export const clusterOperations = operationsOf({
     body: maintenanceBody,
     answers: { 200: maintenanceAnswer },
     errors: ["host.unknown", "host.unreachable", "host.failed", "vm.unknown", "vm.ambiguous"],
+  },
+  "maintenance.enter": {
+    method: "POST",
+    path: "/api/v1/maintenance",
+    role: "operator",
+    acts: "once-by-key",
+    summary:
+      "Puts several hosts into maintenance with one plan. Returns 202 and their evacuations, or 200 and the plan with `dryRun`.",
+    body: maintenanceGroupBody,
+    answers: { 200: evacuationPlanSchema, 202: maintenanceGroupAnswer },
+    errors: [
+      "host.unknown",
+      "host.unreachable",
+      "host.failed",
+      "vm.unknown",
+      "vm.ambiguous",
+      "usage.invalid",
+      "maintenance.blocked",
+    ],
   },
   "quarantine.change": {
     method: "PUT",

@@ -125,6 +125,7 @@ export const vmOperations = operationsOf({
       "vm.ambiguous",
       "vm.running",
       "vm.not-running",
+      "vm.paused",
       "vm.in-doubt",
       "vm.busy",
       "vm.transient",

@@ -8,6 +8,7 @@ import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 import type { ExportOptions, VerifyOptions } from "./audit-chain.ts";
 import { localTime } from "../output/units.ts";
+import { cutList } from "../output/cut-list.ts";
 
 const listed = 100;
 
@@ -19,13 +20,14 @@ export function addAuditCommands(program: Command): void {
     .description("list the newest 100 actions, including refused ones")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      const { items } = await withClient(
+      const newest = await withClient(
         options,
         { acts: false, needsInventory: false },
         async ({ client }) =>
-          await client.call("audit.list", { query: { limit: listed } }, { signal: requestTimeout() }),
+          await client.call("audit.list", { query: { limit: listed + 1 } }, { signal: requestTimeout() }),
       );
-      if (options.json === true) printJson({ audit: items });
+      const { items, isCut } = cutList(newest.items, listed, "get all with: trunkline audit export");
+      if (options.json === true) printJson({ audit: items, isCut });
       else
         printText(
           tableLines(

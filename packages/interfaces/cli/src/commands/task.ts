@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import type { Client, TaskDetails } from "@trunkline/api";
+import type { Client, InputOf, Task, TaskDetails } from "@trunkline/api";
 import { TrunklineError, isTaskOpen } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -20,6 +20,7 @@ interface ListOptions extends GlobalOptions {
 }
 
 const listed = 100;
+const allPages = { limit: 1_000, count: 200 } as const;
 const pollMs = 500;
 const readOnly = { acts: false, needsInventory: false } as const;
 
@@ -32,24 +33,25 @@ export function addTaskCommands(program: Command): void {
     .option("--since <time>", "only those from this time on, such as yesterday, 2h, 14:30 or 2026-03-01")
     .option("--until <time>", "only those before this time")
     .option("--problems", "only failures and problems")
-    .description("list running tasks, then the newest 100 ended tasks and events")
+    .description("list running tasks, then ended tasks and events: the newest 100, or all with --since")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<ListOptions>();
       const { about, by, since, until, problems } = options;
       const query = {
-        limit: listed,
         about,
         by,
         since: since === undefined ? undefined : timeOf("--since", since),
         until: until === undefined ? undefined : timeOf("--until", until),
         problems: problems === true ? "only" : undefined,
       } as const;
-      const { items } = await withClient(
+      const pages = since === undefined ? { limit: listed, count: 1 } : allPages;
+      const { items, isCut } = await withClient(
         options,
         readOnly,
-        async ({ client }) => await client.call("tasks.list", { query }, { signal: requestTimeout() }),
+        async ({ client }) => await readPages(client, query, pages),
       );
-      if (options.json === true) printJson({ tasks: items });
+      if (isCut) note(`older entries are not shown; see them with --since${since === undefined ? "" : " and --until"}`);
+      if (options.json === true) printJson({ tasks: items, isCut });
       else printText(items.length === 0 ? "no tasks or events" : taskTable(items, options.verbose));
     });
   task
@@ -84,6 +86,26 @@ export function addTaskCommands(program: Command): void {
       };
       print(await withClient(options, { acts: true }, cancel), options);
     });
+}
+
+async function readPages(
+  client: Client,
+  query: InputOf<"tasks.list">["query"],
+  { limit, count }: { readonly limit: number; readonly count: number },
+): Promise<{ readonly items: readonly Task[]; readonly isCut: boolean }> {
+  const items: Task[] = [];
+  let cursor: string | undefined;
+  for (let page = 0; page < count; page += 1) {
+    const answer = await client.call(
+      "tasks.list",
+      { query: { ...query, limit, cursor } },
+      { signal: requestTimeout() },
+    );
+    items.push(...answer.items);
+    if (answer.nextCursor === null) return { items, isCut: false };
+    cursor = answer.nextCursor;
+  }
+  return { items, isCut: true };
 }
 
 async function waitFor({ client, isEmbedded }: Access, id: string, { json }: GlobalOptions): Promise<TaskDetails> {

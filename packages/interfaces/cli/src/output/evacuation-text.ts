@@ -1,7 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
-import { commandLine, countText } from "@trunkline/model";
-import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, Snapshot } from "@trunkline/model";
-import { hasCurrentData } from "@trunkline/scheduler";
+import { commandLine, countText, currentTaskText, hostStateTexts, listText } from "@trunkline/model";
+import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, HostActivity } from "@trunkline/model";
 import { batchLines, batchText, planSummaryLines, vmStateText } from "./batch-text.ts";
 import { progressText } from "./progress-bar.ts";
 import { roughly, size } from "./units.ts";
@@ -10,11 +9,12 @@ import type { Lines } from "./lines.ts";
 
 /** Lists blockers right after the result, because they need action. */
 export function planText(plan: EvacuationPlan, verbose = false): Lines {
-  const { host, blocked, waves, stays, predictedMs } = plan;
+  const { host, hosts = [host], blocked, waves, stays, predictedMs, waitsFor } = plan;
   const count = waves.flat().length;
   const migrations = count === 0 ? "no migrations" : `${countText(count, "migration")}, about ${roughly(predictedMs)}`;
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
-  const lines = [`evacuation of ${host}: ${migrations}${stopped}`];
+  const lines = [`evacuation of ${listText(hosts)}: ${migrations}${stopped}`];
+  if (waitsFor !== undefined && count > 0) lines.push(`  ${colours.yellow("waits")}    ${waitsFor}`);
   for (const vm of blocked) lines.push(`  ${colours.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
   for (const [at, wave] of waves.entries())
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
@@ -24,8 +24,8 @@ export function planText(plan: EvacuationPlan, verbose = false): Lines {
   return [...lines, ...planSummaryLines(plan, verbose)];
 }
 
-const moveText = (move: PlannedMove): string =>
-  `${move.name} to ${move.target}, ${roughly(move.predicted.totalMs)}${kindText(move)}`;
+const moveText = (move: PlannedMove & { readonly source?: string }): string =>
+  `${move.name}${move.source === undefined ? "" : ` from ${move.source}`} to ${move.target}, ${roughly(move.predicted.totalMs)}${kindText(move)}`;
 
 const optionLines = ({ options = [] }: Pick<EvacuatedVm, "options">): readonly string[] =>
   options.map(({ text }) => `           - ${text}`);
@@ -40,22 +40,17 @@ function kindText({ isOff, copiedDiskBytes, diskMoves = [], shutsDown }: Planned
 
 const emptyHostText = (host: string): string => `${host} is in maintenance mode: no VM runs on it`;
 
-/** Other tools can start VMs on a host after its evacuation has ended. */
-function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): Lines {
-  if (!hosts.some((one) => one.name === host && hasCurrentData(one)))
-    return `${host} is in maintenance mode; it is unknown if VMs run on it, because there is no current data of the host`;
-  const active = vms.filter((vm) => vm.host === host && vm.power !== "shutoff").map(({ name }) => name);
-  if (active.length === 0) return emptyHostText(host);
-  return [
-    `${host} is in maintenance mode, but has ${countText(active.length, "active VM")}: ${active.join(", ")}`,
-    `  migrate or shut down each VM before you turn ${host} off`,
-  ];
+function evacuatedHostText(host: Evacuation["host"], { state, task, powerOff }: HostActivity): Lines {
+  if (powerOff.isSafe) return emptyHostText(host);
+  const headline =
+    state === "maintenance" ? `${host} is in maintenance mode` : `${host}: ${hostStateTexts[state].toLowerCase()}`;
+  return [headline, ...(task === null ? [] : [`  ${currentTaskText(task)}`]), `  ${powerOff.advice}`];
 }
 
-function evacuationText(evacuation: Evacuation, snapshot?: Snapshot): Lines {
+function evacuationText(evacuation: Evacuation, activity?: HostActivity): Lines {
   const { host, state, vms, containers = [], stays, managerStep } = evacuation;
   const headline = {
-    done: snapshot === undefined ? emptyHostText(host) : evacuatedHostText(host, snapshot),
+    done: activity === undefined ? emptyHostText(host) : evacuatedHostText(host, activity),
     running: `${host} is being evacuated`,
     stuck: `${host} could not be evacuated: some VMs stay, for the reasons below`,
     cancelled: `the evacuation of ${host} was cancelled`,
@@ -116,12 +111,11 @@ function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "re
   ];
 }
 
-/** @param snapshot is needed only if the evacuation is done. */
 export function maintenanceText(
   { host, evacuation, progress, away, returning }: Status,
-  snapshot: Snapshot | undefined,
+  activity: HostActivity | undefined,
 ): Lines {
-  const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation, snapshot)];
+  const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation, activity)];
   if (evacuation === null && returning?.state === "running") lines.push(`${host} is getting its VMs back`);
   if (progress !== null)
     lines.push(`  copied ${progressText({ ratio: progress.ratio, remainingMs: progress.remainingMs ?? undefined })}`);

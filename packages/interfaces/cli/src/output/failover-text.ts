@@ -100,9 +100,11 @@ const protectionColumns: readonly Column<HostProtection>[] = [
   },
 ];
 
+const failureWords: Partial<Record<HostFailure["phase"], string>> = { silent: "unreachable", emptied: "off" };
+
 const hostColumns = (now: string): readonly Column<HostFailure>[] => [
   { title: "HOST", value: ({ host }) => host },
-  { title: "STATE", value: ({ phase }) => (phase === "silent" ? "unreachable" : phase) },
+  { title: "STATE", value: ({ phase }) => failureWords[phase] ?? phase },
   {
     title: "UNREACHABLE FOR",
     value: ({ silentSince }) => duration(secondsSince(silentSince, now) * 1_000),

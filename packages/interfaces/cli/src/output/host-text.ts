@@ -7,34 +7,22 @@ import {
   memoryUsedRatio,
   tableLines,
   versionText,
+  currentTaskText,
+  hostStateTexts,
 } from "@trunkline/model";
-import type { HostObservation, Snapshot, StandbyPhase } from "@trunkline/model";
+import type { HostObservation, HostEntry } from "@trunkline/model";
 import { whyHeld } from "@trunkline/scheduler";
-import { standbyPhaseText } from "./power-text.ts";
+import type { CurrentState } from "../access/current-state.ts";
 import { ago, factLines, localTime, memory, percent, unknown } from "./units.ts";
 import type { Lines } from "./lines.ts";
 
-export interface HostStates {
-  readonly snapshot: Snapshot;
-  /** Hosts that do not answer because of standby. */
-  readonly phases: ReadonlyMap<string, StandbyPhase>;
-}
-
-function stateText({ name, reach, manager, maintenance, quarantine }: HostObservation, { phases }: HostStates): string {
-  const phase = phases.get(name);
-  if (phase !== undefined) return standbyPhaseText(phase);
-  if (manager?.silentSince !== undefined) return "data is old";
-  if (reach.kind !== "up") return reach.kind === "unreachable" ? "unreachable" : "connecting";
-  if (maintenance !== "no") return maintenance === "in" ? "maintenance mode" : "evacuating";
-  return quarantine === undefined ? "connected" : "quarantined";
-}
+const stateText = ({ activity }: HostEntry): string => hostStateTexts[activity.state].toLowerCase();
 
 /** Managers do not report these versions. */
 const versionOf = ({ figures, manager }: HostObservation, field: "libvirtVersion" | "hypervisorVersion"): string =>
   figures === null || manager !== undefined ? unknown : versionText(figures[field]);
 
-export function hostListText(states: HostStates, verbose = false): Lines {
-  const { hosts, vms, takenAt } = states.snapshot;
+export function hostListText({ hosts, vms, snapshot: { takenAt } }: CurrentState, verbose = false): Lines {
   if (hosts.length === 0) return "there are no hosts yet; add one with: trunkline host add HOST";
   const counts = new Map<string, number>();
   for (const { host } of vms) counts.set(host, (counts.get(host) ?? 0) + 1);
@@ -44,7 +32,7 @@ export function hostListText(states: HostStates, verbose = false): Lines {
     hosts,
     [
       { title: "HOST", value: ({ name }) => name },
-      { title: "STATE", value: (host) => stateText(host, states) },
+      { title: "STATE", value: stateText },
       { title: "VMS", value: countOf, isNumber: true },
       { title: "CPU", value: ({ figures }) => percent(figures?.cpuUsedRatio), isNumber: true },
       { title: "MEMORY", value: ({ figures }) => memory(figures?.memoryMiB), isNumber: true },
@@ -68,9 +56,10 @@ function cpuText(figures: HostObservation["figures"]): string {
     : `${percent(figures.cpuUsedRatio)} of ${threads}`;
 }
 
-export function hostText(host: HostObservation, states: HostStates): Lines {
-  const { name, uri, reach, figures, manager, observedAt } = host;
-  const problem = reach.kind === "unreachable" && !states.phases.has(name) ? reach : undefined;
+export function hostText(host: HostEntry, takenAt: string): Lines {
+  const { name, uri, reach, figures, manager, observedAt, activity } = host;
+  const problem = reach.kind === "unreachable" && activity.state === "unreachable" ? reach : undefined;
+  const { task, powerOff } = activity;
   const held = whyHeld(host);
   const part = (ratio: number | null): string =>
     ratio === null || figures === null
@@ -87,13 +76,15 @@ export function hostText(host: HostObservation, states: HostStates): Lines {
   const lines = factLines([
     ["Unreachable", problem && `since ${localTime(problem.since)}: ${problem.why}`],
     ["Next step", problem?.hint],
+    ["Task", task === null ? undefined : `${currentTaskText(task)} (${task.id})`],
+    ["Power", host.maintenance === "no" ? undefined : powerOff.advice],
     ["Accepts no VMs", held?.message],
     ["Next step", held?.fix],
     ["CPU used", cpu],
     ["Memory used", part(memoryUsedRatio(host))],
     ["Memory assigned", part(memoryAssignedRatio(host))],
     ["Free for VMs", memory(memoryLeftMiB(host))],
-    ["Last contact", ago(observedAt, states.snapshot.takenAt)],
+    ["Last contact", ago(observedAt, takenAt)],
     ...(manager === undefined
       ? software
       : ([
@@ -101,5 +92,5 @@ export function hostText(host: HostObservation, states: HostStates): Lines {
           ["Address", uri],
         ] as const)),
   ]);
-  return [`${name}: ${stateText(host, states)}`, ...lines];
+  return [`${name}: ${stateText(host)}`, ...lines];
 }

@@ -45,7 +45,24 @@ describe("the text of a report", () => {
     [-1_500, /Compression +cost about 1.5 s/],
   ])("states a gain of %i ms by compression", (savedByCompressionMs, line) => {
     const measured = { moveMs: 9_000, phases: {}, savedByCompressionMs };
-    expect(terminalText(reportText({ ...report, measured }))).toMatch(line);
+    expect(terminalText(reportText({ ...report, measured }, true))).toMatch(line);
+  });
+
+  it("shows the outage of a client and lost packets only if they matter", () => {
+    const quiet = { moveMs: 900, downtimeMs: 80, phases: {}, clientGapMs: 90, packetsLost: 0, framesHandedOver: 0 };
+    const textOf = (measured: typeof quiet, verbose = false) =>
+      terminalText(reportText({ ...report, measured }, verbose));
+    expect(textOf(quiet).split("\n")).toHaveLength(4);
+    expect(textOf(quiet, true)).toMatch(/Client outage +90 ms\n +Lost packets +0$/m);
+    expect(textOf(quiet, true)).not.toContain("Handed over");
+    expect(textOf({ ...quiet, clientGapMs: 30_000, packetsLost: 7 })).toMatch(/outage +30 s\n +Lost packets +7/);
+  });
+
+  it("says once that it is unknown whether the VM is reached", () => {
+    const finding = { rule: "reached", severity: "unknown", subject: "vm1", message: "it has no address" } as const;
+    const text = terminalText(reportText({ ...report, reached: null, evidence: [finding] }));
+    expect(text.match(/unknown/g)).toHaveLength(1);
+    expect(text).toContain("it has no address");
   });
 
   it("states that the VM runs on neither host", () => {

@@ -13,7 +13,7 @@ import type {
   Unknown,
 } from "@trunkline/model";
 import { duration, factLines, percent, roughly, size } from "./units.ts";
-import { networkFactLines } from "./traffic-text.ts";
+import { networkFactLines, networkWarningLines } from "./traffic-text.ts";
 import { colours } from "./colours.ts";
 import type { Lines } from "./lines.ts";
 
@@ -125,7 +125,8 @@ export function reportText(report: MoveReport, verbose = false): Lines {
     ...cutOffLines(report),
     ...(isRefused ? [checkLines(checks, false)] : failure === null ? [] : [`  ${failure.message}`]),
     ...figureLines(report, verbose),
-    ...(outcome === "completed" || isRefused ? networkFactLines(report, verbose) : []),
+    ...(isRefused || (outcome === "completed" && verbose) ? networkFactLines(report, verbose) : []),
+    ...(outcome === "completed" && !verbose ? networkWarningLines(report) : []),
     ...(verbose && network !== undefined ? networkLines(network) : []),
     ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
     ...(!verbose && wasRecorded(report)
@@ -137,6 +138,9 @@ export function reportText(report: MoveReport, verbose = false): Lines {
 /** Commands accept the beginning of an ID. */
 export const shortId = (id: string): string => id.slice(0, 8);
 
+/** A client's outage is shown without `--verbose` if it exceeds the downtime by this. */
+const noticedOutageMs = 500;
+
 function figureLines({ measured, predicted, outcome }: MoveReport, verbose: boolean): readonly string[] {
   if (measured === null || outcome !== "completed") return [];
   const { moveMs, downtimeMs, clientGapMs, bytesSent, rounds, switchLearnedMs } = measured;
@@ -144,7 +148,14 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
     value === undefined
       ? undefined
       : `${format(value)}${expected === undefined ? "" : ` (predicted ${format(expected)})`}`;
+  const { framesHandedOver, packetsLost = 0, savedByCompressionMs } = measured;
+  const isOutageLong = (clientGapMs ?? 0) > (downtimeMs ?? 0) + noticedOutageMs;
   const details = [
+    [
+      "Handed over",
+      framesHandedOver ? `${countText(framesHandedOver, "frame")} that arrived during the pause` : undefined,
+    ],
+    ["Compression", text((ms) => `${ms < 0 ? "cost" : "saved"} about ${duration(Math.abs(ms))}`, savedByCompressionMs)],
     ["Memory sent", text(size, bytesSent, predicted?.bytes)],
     ["Transport", predicted?.transport && transportText(predicted.transport)],
     ["Rounds", text(String, rounds)],
@@ -153,13 +164,8 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
   return factLines([
     ["Duration", text(duration, moveMs, predicted?.totalMs)],
     ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
-    ["Client outage", text(duration, clientGapMs)],
-    ["Handed over", text((count) => countText(count, "frame"), measured.framesHandedOver)],
-    ["Lost packets", text(String, measured.packetsLost)],
-    [
-      "Compression",
-      text((ms) => `${ms < 0 ? "cost" : "saved"} about ${duration(Math.abs(ms))}`, measured.savedByCompressionMs),
-    ],
+    ["Client outage", verbose || isOutageLong ? text(duration, clientGapMs) : undefined],
+    ["Lost packets", verbose || packetsLost > 0 ? text(String, measured.packetsLost) : undefined],
     ...(verbose ? details : []),
   ]);
 }
@@ -167,9 +173,9 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
 function verificationLines({ evidence, reached }: MoveReport, verbose: boolean): readonly Lines[] {
   if (verbose) return ["verification:", checkLines(evidence, true)];
   const passed = evidence.filter(({ severity }) => severity === "pass").length;
-  // The lines about a VM that is cut off already contain that finding.
+  // The lines below the headline already say whether the VM is reached.
   const others = evidence.filter(
-    ({ severity, rule }) => severity !== "pass" && !(reached === false && rule === "reached"),
+    ({ severity, rule }) => severity !== "pass" && !(rule === "reached" && (reached === false || reached === null)),
   );
   return [
     ...factLines([["Verification", `${passed} of ${evidence.length} checks pass`]]),
@@ -219,9 +225,12 @@ function wasRecorded(report: MoveReport): boolean {
  * Reports a VM that runs but may be unreachable, with the command that undoes the migration. These lines precede all figures.
  */
 function cutOffLines({ reached, evidence }: MoveReport): readonly string[] {
-  if (reached === null) return [`  ${colours.cyan("it is unknown")} whether the network reaches the VM there`];
-  const finding = reached === false ? evidence.find(({ rule }) => rule === "reached") : undefined;
-  if (finding === undefined) return [];
+  const finding = evidence.find(({ rule }) => rule === "reached");
+  if (reached === null) {
+    const unknown = `  ${colours.cyan("it is unknown")} whether the network reaches the VM there`;
+    return [[unknown, ...(finding === undefined ? [] : [finding.message])].join(": ")];
+  }
+  if (reached !== false || finding === undefined) return [];
   return [`  ${finding.message}`, ...(finding.fix === undefined ? [] : [`  to undo: ${finding.fix}`])];
 }
 

@@ -32,6 +32,16 @@ export function networkFactLines(report: MovePreview, verbose: boolean): readonl
   return factLines([...rows, ["Lasting effect", hasEffect ? lastingEffectText(network) : undefined]]);
 }
 
+/** Only those of these lines that warn. */
+export const networkWarningLines = (report: MovePreview): readonly string[] =>
+  report.network === undefined
+    ? []
+    : factLines(
+        networkFacts(report)
+          .filter(({ severity }) => severity === "warn" || severity === "block")
+          .map(rowOf),
+      );
+
 export function peersText(traffic: VmTraffic, verbose = false): Lines {
   const { peers } = traffic;
   const state = `Traffic is ${samplingText(traffic)}`;

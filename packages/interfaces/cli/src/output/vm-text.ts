@@ -1,9 +1,18 @@
 /** VMs with the labels of the web pages. */
-import { countText, managedFacts, pausedText, placementText, storageLockOf, tableLines } from "@trunkline/model";
+import {
+  countText,
+  managedFacts,
+  pausedText,
+  placementText,
+  storageLockOf,
+  tableLines,
+  currentTaskText,
+} from "@trunkline/model";
 import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement, HostObservation } from "@trunkline/model";
 import { ago, factLines, localTime, memory, percent, rate, size, unknown } from "./units.ts";
 import { paragraphs } from "./lines.ts";
 import type { Lines } from "./lines.ts";
+import type { ListedVm } from "../access/current-state.ts";
 
 const powerTexts: Readonly<Record<PowerState, string>> = {
   running: "running",
@@ -13,7 +22,13 @@ const powerTexts: Readonly<Record<PowerState, string>> = {
   other: "other",
 };
 
-function stateText({ power, reason, isLastSeen }: VmObservation): string {
+function stateText(vm: ListedVm): string {
+  const task = vm.activity?.task?.label.toLowerCase();
+  const power = powerText(vm);
+  return task === undefined || task === power ? power : `${power}, ${task}`;
+}
+
+function powerText({ power, reason, isLastSeen }: VmObservation): string {
   if (isLastSeen) return `${powerTexts[power]} (last known)`;
   // libvirt reports a VM as paused while it arrives on a host.
   if (power === "paused" && (reason === "migration" || reason === "postcopy")) return "migrating";
@@ -24,7 +39,7 @@ function stateText({ power, reason, isLastSeen }: VmObservation): string {
 export const noCpuUseText = "only a running controller measures CPU use: trunkline serve --detach";
 
 export function vmListText(
-  vms: readonly VmObservation[],
+  vms: readonly ListedVm[],
   now: string,
   { verbose = false, showsHost = true }: { readonly verbose?: boolean; readonly showsHost?: boolean },
 ): Lines {
@@ -69,7 +84,7 @@ export interface VmFacts {
   readonly placement: VmPlacement | null;
 }
 
-export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbose = false): Lines {
+export function vmText(vm: ListedVm, { details, placement }: VmFacts, verbose = false): Lines {
   const cpus = countText(vm.vcpus, "vCPU");
   const known = <T>(value: T | null | undefined, format: (value: T) => string): string | undefined =>
     value === null || value === undefined ? undefined : format(value);
@@ -80,6 +95,7 @@ export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbo
     ["State reason", vm.reason],
   ] as const;
   const lines = factLines([
+    ["Task", known(vm.activity?.task, (task) => `${currentTaskText(task)} (${task.id})`)],
     ["Placement", known(placement, (place) => `since ${localTime(place.at)}, ${placementText(place)}`)],
     ["Managed by", vm.manager],
     ...managedFacts(vm),
@@ -96,7 +112,7 @@ export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbo
     ...(verbose ? hardware : []),
   ]);
   const tables = details === null ? [] : [diskTable(details, verbose), nicTable(details)].flat();
-  return paragraphs([[`${vm.name}: ${stateText(vm)} on ${vm.host}`, ...lines], ...tables]);
+  return paragraphs([[`${vm.name}: ${powerText(vm)} on ${vm.host}`, ...lines], ...tables]);
 }
 
 function diskTable({ disks }: VmDetails, verbose: boolean): readonly Lines[] {

@@ -67,10 +67,12 @@ export async function createAdminToken(
 
 /** Users and tokens share their names, because the audit log identifies an actor only by name. */
 export async function refuseTakenName(accounts: Accounts, name: string): Promise<void> {
-  const isUser = (await accounts.users()).some((user) => user.name === name);
-  const isToken = (await accounts.credentials()).some(({ kind, actor }) => kind === "token" && actor === name);
-  if (isUser || isToken)
-    throw new TrunklineError("account.exists", `a ${isUser ? "user" : "token"} named ${name} already exists`);
+  // Names that differ only in case would be mistaken for each other in the audit log.
+  const isSame = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
+  const user = (await accounts.users()).find((one) => isSame(one.name))?.name;
+  const token = (await accounts.credentials()).find(({ kind, actor }) => kind === "token" && isSame(actor))?.actor;
+  if (user !== undefined) throw new TrunklineError("account.exists", `a user named ${user} already exists`);
+  if (token !== undefined) throw new TrunklineError("account.exists", `a token named ${token} already exists`);
 }
 
 export const isExpired = ({ expiresAt }: Pick<CredentialRecord, "expiresAt">, clock: Clock): boolean =>

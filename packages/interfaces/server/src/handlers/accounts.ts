@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { TrunklineError } from "@trunkline/model";
-import type { Role } from "@trunkline/model";
+import { TrunklineError, mayAct } from "@trunkline/model";
+import type { Role, Scope } from "@trunkline/model";
 import type { CredentialRecord, UserRecord } from "@trunkline/ports";
 import { addToken, isExpired, refuseTakenName } from "../auth/credentials.ts";
 import { Logins } from "../auth/logins.ts";
@@ -11,6 +11,9 @@ import { changesOf, secretChange } from "../changed-values.ts";
 import { httpLimits } from "../limits.ts";
 import { isFromProvider, providerLoginHandlers } from "./provider-login.ts";
 import type { Caller } from "../auth/credentials.ts";
+import { operations, scopeOf } from "@trunkline/api";
+import type { OperationId } from "@trunkline/api";
+import { findAuditEntries } from "../find-audit-entries.ts";
 
 export function accountHandlers(context: HandlerContext): HandlersOf<"accounts" | "users" | "tokens" | "audit"> {
   const { clock, random, limits } = context;
@@ -19,6 +22,13 @@ export function accountHandlers(context: HandlerContext): HandlersOf<"accounts" 
   const hashes = new Hashing();
   const loginMs = limits.loginHours * 3_600_000;
   const logins = new Logins(context);
+  let lastAddition: Promise<unknown> = Promise.resolve();
+  /** Adds one account at a time, so that two requests cannot both find a name free. */
+  const inTurn = async <Result>(add: () => Promise<Result>): Promise<Result> => {
+    const turn = lastAddition.then(add);
+    lastAddition = turn.catch(() => undefined);
+    return await turn;
+  };
 
   return {
     ...providerLoginHandlers(context, logins, refuseMore),
@@ -78,12 +88,15 @@ export function accountHandlers(context: HandlerContext): HandlersOf<"accounts" 
       return { status: 204, body: null };
     },
     "users.list": async () => ({ status: 200, body: { items: (await accounts.users()).map(userBody) } }),
-    "users.add": async ({ body: { name, role, password } }) => {
-      await refuseMore();
-      await refuseTakenName(accounts, name);
+    "users.add": async ({ body: { name, role, password }, note }) => {
       const passwordHash = await hashes.run(async () => hashOfPassword(password));
       const user: UserRecord = { name, role, passwordHash, createdAt: clock.timestamp() };
-      await accounts.putUser(user);
+      await inTurn(async () => {
+        await refuseMore();
+        await refuseTakenName(accounts, name);
+        await accounts.putUser(user);
+      });
+      note({ changes: changesOf({}, { role }) });
       return { status: 201, body: userBody(user) };
     },
     "users.change": async ({ params: { name }, body: { role, password }, note }) => {
@@ -103,44 +116,46 @@ export function accountHandlers(context: HandlerContext): HandlersOf<"accounts" 
       await logins.endOf(name);
       return { status: 200, body: userBody(changed) };
     },
-    "users.remove": async ({ params: { name } }) => {
+    "users.remove": async ({ params: { name }, note }) => {
       const user = (await accounts.users()).find((one) => one.name === name);
       if (user === undefined) throw unknown("user", name);
       if (!isFromProvider(user)) await refuseLastAdmin(user.role, name);
       await accounts.removeUser(name);
+      note({ changes: changesOf({ role: user.role }, {}) });
       await logins.endOf(name);
       return { status: 204, body: null };
     },
     "tokens.list": async () => ({ status: 200, body: { items: (await tokens()).map(tokenBody) } }),
-    "tokens.add": async ({ body: { name, role, expiresInDays, scopes } }) => {
-      await refuseMore();
+    "tokens.add": async ({ body: { name, role, expiresInDays, scopes }, note }) => {
+      refuseUselessScopes(role, scopes);
       const livesMs = expiresInDays === undefined ? null : expiresInDays * 86_400_000;
       const spec = { actor: name, role, livesMs, scopes };
-      const { secret, record } = await addToken(accounts, spec, clock, random);
+      const { secret, record } = await inTurn(async () => {
+        await refuseMore();
+        return await addToken(accounts, spec, clock, random);
+      });
+      note({ changes: changesOf({}, tokenValues(record)) });
       return { status: 201, body: { token: tokenBody(record), secret } };
     },
-    "tokens.remove": async ({ params: { name } }) => {
+    "tokens.remove": async ({ params: { name }, note }) => {
       const token = (await tokens()).find(({ actor }) => actor === name);
       if (token === undefined) throw unknown("token", name);
       if (token.scopes === undefined) await refuseLastAdmin(token.role, name);
       await logins.end(token.id);
+      note({ changes: changesOf(tokenValues(token), {}) });
       await logins.endOf(name);
       return { status: 204, body: null };
     },
-    "audit.list": async ({ query: { limit, cursor, order, after = 0, since, until } }) => {
+    "audit.list": async ({ query: { limit, cursor, order, after = 0, since, until, words } }) => {
       const span = {
         ...(since === undefined ? {} : { since: new Date(since) }),
         ...(until === undefined ? {} : { until: new Date(until) }),
       };
       const place = cursor === undefined ? undefined : placeOf(cursor, cursorShapes[order])[1];
-      const found =
-        order === "newest"
-          ? await audit.page(place, limit + 1, span)
-          : await audit.since(place ?? after, limit + 1, span);
-      const items = found.slice(0, limit);
-      const last = items.at(-1);
-      const isMore = found.length > limit && last !== undefined;
-      const nextCursor = isMore ? cursorOf([order === "newest" ? "audit" : "audit-on", last.sequence]) : null;
+      const read = async (from: number | undefined, count: number) =>
+        order === "newest" ? await audit.page(from, count, span) : await audit.since(from ?? after, count, span);
+      const { items, last } = await findAuditEntries(read, { place, limit, words });
+      const nextCursor = last === undefined ? null : cursorOf([order === "newest" ? "audit" : "audit-on", last]);
       return { status: 200, body: { items, nextCursor } };
     },
   };
@@ -170,6 +185,19 @@ export function accountHandlers(context: HandlerContext): HandlersOf<"accounts" 
       hint: "Give another user the admin role first.",
     });
   }
+}
+
+const tokenValues = ({ role, scopes, expiresAt }: CredentialRecord): object => ({ role, scopes, expires: expiresAt });
+
+/** @throws request.invalid if the role allows no operation of a scope. */
+function refuseUselessScopes(role: Role, scopes: readonly Scope[] = []): void {
+  const ids = Object.keys(operations) as readonly OperationId[];
+  const allowed = ids.filter((id) => operations[id].role !== "none" && mayAct(role, operations[id].role));
+  const useless = scopes.find((scope) => scope !== "read" && !allowed.some((id) => scopeOf(id) === scope));
+  if (useless === undefined) return;
+  throw new TrunklineError("request.invalid", `the role ${role} allows nothing in the scope ${useless}`, {
+    hint: "Choose a higher role, or leave this scope out.",
+  });
 }
 
 const unknown = (what: string, name: string): TrunklineError =>

@@ -39,8 +39,12 @@ export function alarmHandlers({
     "alarms.webhook": async () => ({ status: 200, body: webhook() }),
     "alarms.change-webhook": async ({ body, note }) => {
       note({ subject: "alarms.webhook" });
+      const before = webhook();
       await changeable().changeWebhook(body.webhook);
-      note({ changes: [secretChange("alarms.webhook")] });
+      // The path of a webhook is often its secret, so the log has only the origin.
+      const changes = changesOf({ "alarms.webhook": before.origin }, { "alarms.webhook": webhook().origin });
+      const secrets = body.webhook?.token === undefined ? [] : [secretChange("alarms.webhook.token")];
+      note({ changes: [...(changes.length === 0 ? [secretChange("alarms.webhook")] : changes), ...secrets] });
       return { status: 200, body: webhook() };
     },
     "alarms.mail": async () => ({ status: 200, body: mail() }),

@@ -1,4 +1,4 @@
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, assert } from "@trunkline/model";
 import type { Batch, HostName, HostObservation } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { requireRightsFor } from "../auth/host-rights.ts";
@@ -28,8 +28,11 @@ export function clusterHandlers({
     }
   };
   return {
-    "hosts.list": async () => ({ status: 200, body: { items: plane.cluster.snapshot().hosts.toSorted(byName) } }),
-    "hosts.show": async ({ params }) => ({ status: 200, body: hostOf(params.name) }),
+    "hosts.list": async () => {
+      const view = plane.activities.now();
+      return { status: 200, body: { items: view.snapshot.hosts.toSorted(byName).map((host) => view.ofHost(host)) } };
+    },
+    "hosts.show": async ({ params }) => ({ status: 200, body: plane.activities.now().ofHost(hostOf(params.name)) }),
     "hosts.profile": async ({ params, signal }) => ({
       status: 200,
       body: await plane.hosts.profile(params.name, signal),
@@ -110,6 +113,22 @@ export function clusterHandlers({
           return { status: 200, body: { action, host, ...returned } };
         }
       }
+    },
+    "maintenance.enter": async ({ body, caller, signal, note }) => {
+      const {
+        hosts: [first, ...others],
+        moveStopped: movesStopped,
+        shutDown,
+        allowBlocked,
+        dryRun,
+      } = body;
+      assert(first !== undefined, "the schema requires a host");
+      const [hosts, options] = [[first, ...others] as const, { movesStopped, shutDown }];
+      note({ isDryRun: dryRun, subject: hosts.join(" ") });
+      if (dryRun) return { status: 200, body: await plane.hosts.previewEvacuations(hosts, signal, options) };
+      const entering = { ...options, allowsBlocked: allowBlocked };
+      const evacuations = await plane.hosts.enterMaintenanceOf(hosts, caller.actor, signal, entering);
+      return { status: 202, body: { evacuations } };
     },
     "snapshot.show": async ({ query, signal }) => ({
       status: 200,

@@ -1,6 +1,6 @@
 import { TrunklineError } from "@trunkline/model";
 import { linkHistory, switchRow, unknownSwitches } from "@trunkline/controller";
-import { vlanChanges } from "../changed-values.ts";
+import { vlanChanges, changesOf } from "../changed-values.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
@@ -55,8 +55,9 @@ export function switchHandlers({ plane }: HandlerContext): HandlersOf<"switches"
       status: 200,
       body: { items: (await plane.fabric.switches(signal)).map(switchRow) },
     }),
-    "switches.add": async ({ body: { name, address, port, login }, signal }) => {
+    "switches.add": async ({ body: { name, address, port, login }, signal, note }) => {
       const access = { address, port: port ?? (login.version === "ssh" ? sshPort : snmpPort), login };
+      note({ changes: changesOf({}, { address, port: access.port, login: login.version }) });
       return { status: 201, body: await plane.switches.add(name, access, signal) };
     },
     "switches.test": async ({ params, signal }) => ({

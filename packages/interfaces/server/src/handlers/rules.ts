@@ -1,5 +1,3 @@
-import type { PoolStatus } from "@trunkline/model";
-import { changesOf } from "../changed-values.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function ruleHandlers({ plane }: HandlerContext): HandlersOf<"rules"> {
@@ -10,11 +8,10 @@ export function ruleHandlers({ plane }: HandlerContext): HandlersOf<"rules"> {
       if (dryRun) return { status: 200, body: await plane.rules.preview(spec, signal) };
       return { status: 201, body: await plane.rules.add(spec, caller.actor) };
     },
-    "rules.change": async ({ params, body: { isEnabled }, caller, note }) => {
-      const body = await plane.rules.setEnabled(params.name, isEnabled, caller.actor);
-      note({ changes: changesOf({ enabled: !isEnabled }, { enabled: isEnabled }) });
-      return { status: 200, body };
-    },
+    "rules.change": async ({ params, body: { isEnabled }, caller }) => ({
+      status: 200,
+      body: await plane.rules.setEnabled(params.name, isEnabled, caller.actor),
+    }),
     "rules.remove": async ({ params, caller }) => {
       await plane.rules.remove(params.name, caller.actor);
       return { status: 204, body: null };
@@ -25,12 +22,10 @@ export function ruleHandlers({ plane }: HandlerContext): HandlersOf<"rules"> {
 export function poolHandlers({ plane }: HandlerContext): HandlersOf<"pools"> {
   return {
     "pools.list": async ({ signal }) => ({ status: 200, body: { items: await plane.pools.list(signal) } }),
-    "pools.set": async ({ params: { name }, body, caller, signal, note }) => {
-      const before = (await plane.pools.list(signal)).find(({ pool }) => pool.name === name);
-      const after = await plane.pools.set({ name, ...body }, caller.actor, signal);
-      note({ changes: changesOf(poolValues(before), poolValues(after)) });
-      return { status: 200, body: after };
-    },
+    "pools.set": async ({ params: { name }, body, caller, signal }) => ({
+      status: 200,
+      body: await plane.pools.set({ name, ...body }, caller.actor, signal),
+    }),
     "pools.remove": async ({ params, caller }) => {
       await plane.pools.remove(params.name, caller.actor);
       return { status: 204, body: null };
@@ -44,13 +39,4 @@ export function poolHandlers({ plane }: HandlerContext): HandlersOf<"pools"> {
       body: await plane.pools.release(params.name, params.vm, caller.actor),
     }),
   };
-}
-
-function poolValues(status: PoolStatus | undefined): object {
-  if (status === undefined) return {};
-  const { parent, isExpandable, cpu, memory } = status.pool;
-  const claims = Object.entries({ cpu, memory }).flatMap(([resource, claim]) =>
-    Object.entries(claim).map(([name, value]) => [`${resource}.${name}`, value]),
-  );
-  return { parent, isExpandable, ...Object.fromEntries(claims) };
 }

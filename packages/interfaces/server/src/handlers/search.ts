@@ -24,10 +24,11 @@ export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"se
     "search.find": async ({ query: { text, limit }, signal }) => {
       // Without the network, the search still finds hosts and VMs.
       const fabric = (await plane.fabric.current(signal).catch(() => undefined))?.fabric ?? null;
-      const find = (): readonly SearchHit[] =>
+      const find = (view = plane.activities.now()): readonly SearchHit[] =>
         findAnything(
           {
-            snapshot: plane.failover.withoutOldCopies(plane.cluster.snapshot()),
+            snapshot: { ...view.snapshot, vms: view.vms() },
+            taskOf: (vm) => view.ofVm(vm).task,
             addresses: plane.vms.addresses(),
             fabric,
             pools: plane.storage.observed().pools,

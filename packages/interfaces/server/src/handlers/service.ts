@@ -27,12 +27,17 @@ export function serviceHandlers(context: HandlerContext): HandlersOf<"service" |
       status: 200,
       body: { items: (settings?.list() ?? configuration).filter(({ path }) => clusterSettings.test(path)) },
     }),
-    "service.set": async ({ body: { path, value }, note }) => {
-      note({ subject: path });
+    "service.set": async ({ body: { path, value, others }, note }) => {
+      const paths = [path, ...others.map((one) => one.path)];
+      note({ subject: paths.join(" ") });
       if (settings !== undefined) {
-        const before = settings.list().find((setting) => setting.path === path)?.value;
-        const body = await settings.change(path, value);
-        note({ changes: changesOf({ [path]: before }, { [path]: body.value }) });
+        const values = (): object =>
+          Object.fromEntries(
+            settings.list().flatMap((one) => (paths.includes(one.path) ? [[one.path, one.value]] : [])),
+          );
+        const before = values();
+        const body = await settings.change(path, value, others);
+        note({ changes: changesOf(before, values()) });
         return { status: 200, body };
       }
       throw new TrunklineError("setting.fixed", "this controller was started without changeable settings");

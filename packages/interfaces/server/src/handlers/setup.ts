@@ -22,9 +22,9 @@ export function setupHandlers({ plane }: HandlerContext): HandlersOf<"ssh" | "po
       status: 200,
       body: await plane.powerControls.certificate(query.url, signal),
     }),
-    "power-controls.add": async ({ params: { name }, body: { control }, signal, note }) => {
+    "power-controls.add": async ({ params: { name }, body: { control, isNew }, signal, note }) => {
       note({ subject: `${name} ${control.method}` });
-      return { status: 201, body: { checks: await plane.powerControls.add(name, control, signal) } };
+      return { status: 201, body: { checks: await plane.powerControls.add(name, control, signal, isNew) } };
     },
     "power-controls.test": async ({ params, signal }) => ({
       status: 200,

@@ -1,33 +1,39 @@
 import { TrunklineError, vmId } from "@trunkline/model";
-import type { Snapshot, VmId } from "@trunkline/model";
+import type { VmId, VmObservation } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { entryOf, vmNames, vmPage } from "../vm-pages.ts";
 import type { VmSources } from "../vm-pages.ts";
+import { changesOf } from "../changed-values.ts";
 
 export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): HandlersOf<"vms"> {
   const { vms } = plane;
   const { loads: history } = store;
   const now = (): number => Date.parse(clock.timestamp());
-  const listed = (): Snapshot => plane.failover.withoutOldCopies(plane.cluster.snapshot());
   const sources = (): VmSources => ({
+    view: plane.activities.now(),
     addresses: vms.addresses(),
     runningSince: (vm) => vms.runningSince(vm),
     nowMs: now(),
   });
   return {
-    "vms.list": async ({ query }) => ({ status: 200, body: vmPage(listed(), sources(), query) }),
+    "vms.list": async ({ query }) => ({ status: 200, body: vmPage(sources(), query) }),
     "vms.names": async ({ query }) => ({
       status: 200,
-      body: { items: vmNames(listed(), sources(), query) },
+      body: { items: vmNames(sources(), query) },
     }),
     "vms.placements": async ({ params }) => ({ status: 200, body: await vms.placements(params.id) }),
     "vms.targets": async ({ params, signal }) => ({ status: 200, body: await plane.moves.targets(params.id, signal) }),
     "vms.show": async ({ params }) => {
       const id = vmId(params.id);
-      const copies = listed().vms.filter((vm) => vm.id === id);
-      if (copies.length === 0) throw noVm(id);
       const known = sources();
-      return { status: 200, body: { id, copies: copies.map((copy) => entryOf(copy, known)) } };
+      const { view } = known;
+      const current = view.copyOf(id);
+      if (current === undefined) throw noVm(id);
+      const entries = (all: readonly VmObservation[]) =>
+        all.filter((vm) => vm.id === id).map((vm) => entryOf(vm, known));
+      const copies = entries(view.snapshot.vms);
+      const strayCopies = entries(view.vms()).filter(({ host }) => host !== current.host);
+      return { status: 200, body: { id, vm: entryOf(current, known), copies, strayCopies } };
     },
     "vms.loads": async ({ params, query: { span } }) => {
       const id = vmId(params.id);
@@ -59,8 +65,9 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
       body: await vms.power(params.id, body, caller.actor, signal),
     }),
     "vms.autostart": async ({ params, body: { enabled }, caller, signal, note }) => {
+      const before = await vms.details(params.id, signal).catch(() => undefined);
       await vms.setAutostart(params.id, enabled, caller.actor, signal);
-      note({ changes: [{ what: "autostart", before: null, after: enabled ? "on" : "off" }] });
+      note({ changes: changesOf({ autostart: before?.isAutostarted }, { autostart: enabled }) });
       return { status: 204, body: null };
     },
     "vms.console": async ({ params, query, caller, requestId }) => ({

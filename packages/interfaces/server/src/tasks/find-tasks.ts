@@ -32,6 +32,8 @@ export interface TaskFilter {
   readonly kind?: Task["kind"];
   readonly problems?: "only";
   readonly about?: string;
+  /** `about` and `by` may be parts of names. Default: they are whole names. */
+  readonly names?: "parts" | undefined;
   readonly by?: string;
   readonly parent?: string;
   /** All words must match. Case is ignored. */
@@ -121,17 +123,22 @@ export function matcherOf(filter: TaskFilter): (task: Task, event?: ClusterEvent
     .filter((word) => word !== "");
   const object = about?.toLowerCase();
   const actor = by?.toLowerCase();
+  const fits = (name: string, wantedName: string): boolean =>
+    filter.names === "parts" ? name.includes(wantedName) : name === wantedName;
   return (task, event) => {
     if (kind !== undefined && task.kind !== kind) return false;
     if (parent !== undefined && task.parent !== parent) return false;
     if (problems === "only" && !task.isProblem) return false;
-    if (actor !== undefined && (task.by === null || actorText(task.by.toLowerCase()) !== actorText(actor)))
+    if (
+      actor !== undefined &&
+      (task.by === null || !fits(actorText(task.by.toLowerCase()).toLowerCase(), actorText(actor).toLowerCase()))
+    )
       return false;
     if (object === undefined && wanted.length === 0) return true;
     const values = [...valuesOf(task), ...valuesOf(event)];
     // The result of a migration names its hosts.
     const names = (): readonly string[] => [...values, ...task.result.toLowerCase().split(/[\s,;:]+|\.(?=\s|$)/)];
-    if (object !== undefined && !names().includes(object)) return false;
+    if (object !== undefined && !names().some((name) => fits(name, object))) return false;
     return wanted.every((word) => values.some((value) => value.includes(word)));
   };
 }

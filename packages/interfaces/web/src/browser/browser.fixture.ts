@@ -101,6 +101,12 @@ export async function visit(page: Page, address: string): Promise<void> {
   await page.locator(`h1[${left}]`).waitFor({ state: "detached" });
 }
 
+/** Saves the page if `TRUNKLINE_PICTURES` names a folder. */
+export async function savePicture(page: Page, name: string): Promise<void> {
+  const folder = process.env["TRUNKLINE_PICTURES"];
+  if (folder !== undefined) await page.screenshot({ path: join(folder, `${name.replaceAll(/\W+/g, "-")}.png`) });
+}
+
 /** Waits until the screen and all its data are loaded. */
 export async function settled(page: Page): Promise<void> {
   await page.getByRole("heading", { level: 1 }).waitFor();

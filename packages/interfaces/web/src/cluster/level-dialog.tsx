@@ -9,7 +9,7 @@ import { Dialog } from "../controls/dialog.tsx";
 import { useAct } from "../data/use-act.ts";
 import { useAnswer } from "../data/use-answer.ts";
 import { limits } from "../limits.ts";
-import { refusalNotice, useNotices } from "../notices/notices.tsx";
+import { useNotices } from "../notices/notices.tsx";
 import { plural } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";
 import type { Feature } from "./features.ts";
@@ -35,7 +35,6 @@ export function LevelDialog({ feature: { path, title, levels }, current, close }
           notify({ variant: "success", title: `${title}: ${label}` });
           close();
         },
-        onError: (error) => notify(refusalNotice(`Could not change ${title.toLowerCase()}`, error)),
       },
     );
   return (
@@ -43,9 +42,11 @@ export function LevelDialog({ feature: { path, title, levels }, current, close }
       title={title}
       label="Apply"
       isWide
+      isForm
       needs="admin"
       isDisabled={chosen === current}
       isPending={change.isPending}
+      error={change.error}
       onAct={apply}
       close={close}
     >

@@ -1,5 +1,6 @@
 /** Labels and units of the settings that can change while the controller runs, by path. */
 import type { AnswerOf } from "@trunkline/api";
+import type { ValueChange } from "@trunkline/model";
 
 export type Setting = AnswerOf<"service.settings">["items"][number];
 export type SettingValue = Setting["value"];
@@ -135,4 +136,13 @@ export function valueOf(draft: Draft, { usual }: Pick<Setting, "usual">, spec: F
   if (typeof usual === "boolean") return draft === "true";
   const number = Number(draft);
   return typeof usual === "number" && draft.trim() !== "" && !Number.isNaN(number) ? storedNumber(number, spec) : draft;
+}
+
+/** Shows the change of a number in the unit of its field, such as "50 %" instead of "0.5". */
+export function asInForm(change: ValueChange): ValueChange {
+  const spec = fieldSpecs[change.what];
+  if (spec?.unit === undefined) return change;
+  const shown = (text: string | null): string | null =>
+    text === null || Number.isNaN(Number(text)) ? text : `${shownNumber(Number(text), spec)} ${spec.unit}`;
+  return { ...change, before: shown(change.before), after: shown(change.after) };
 }

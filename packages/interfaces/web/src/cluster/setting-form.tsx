@@ -1,7 +1,6 @@
 /** Form for some settings of the cluster. Changed settings are saved together. */
 import { FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
-import { useState } from "react";
-import { messageOf } from "@trunkline/model";
+import { useEffect, useRef, useState } from "react";
 import { ActButton } from "../controls/act-button.tsx";
 import { NamePicker, VmPicker } from "../controls/name-picker.tsx";
 import { useAct } from "../data/use-act.ts";
@@ -10,6 +9,8 @@ import { draftOf, fieldSpecs, shownNumber, valueOf } from "./setting-fields.ts";
 import type { Draft, FieldSpec, Setting, SettingValue } from "./setting-fields.ts";
 import { useWhyFixed } from "./use-setting.ts";
 import "./cluster.css";
+import { ActForm } from "../controls/act-form.tsx";
+import { sentence } from "../show/error-text.ts";
 
 type Drafts = Readonly<Record<string, Draft>>;
 
@@ -25,63 +26,56 @@ interface SettingFormProps {
 
 export function SettingForm({ settings, linked = [] }: SettingFormProps) {
   const [drafts, setDrafts] = useState<Drafts>({});
-  const [problems, setProblems] = useState<Readonly<Record<string, string>>>({});
   const change = useAct("service.set");
   const notify = useNotices();
   const whyFixed = useWhyFixed();
-  const changed = settings.filter(({ path }) => drafts[path] !== undefined);
-  const write = async (setting: Setting, value: SettingValue): Promise<boolean> => {
-    const { path } = setting;
-    const without = <T,>(record: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
-      Object.fromEntries(Object.entries(record).filter(([key]) => key !== path));
-    try {
-      for (const one of [setting, ...linked]) await change.mutateAsync({ body: { path: one.path, value } });
-      setDrafts(without);
-      setProblems(without);
-      return true;
-    } catch (error) {
-      const text = messageOf(error).replace(`${path}: `, "");
-      setProblems((before) => ({ ...before, [path]: text }));
-      return false;
-    }
+  const write = (values: readonly { readonly path: string; readonly value: SettingValue }[], done?: string): void => {
+    const [first, ...others] = values.flatMap((one) => [one, ...linked.map(({ path }) => ({ ...one, path }))]);
+    const onSuccess = (): void => {
+      const isUnsaved = ([path]: readonly [string, Draft]): boolean => values.every((one) => one.path !== path);
+      setDrafts((before) => Object.fromEntries(Object.entries(before).filter(isUnsaved)));
+      if (done !== undefined) notify({ variant: "success", title: done });
+    };
+    if (first === undefined) onSuccess();
+    else change.mutate({ body: { ...first, others } }, { onSuccess });
   };
   // The button is enabled without a change, because leaving a field with a click on it completes the last entry of a list.
-  const save = async (): Promise<void> => {
-    let isSaved = true;
-    for (const setting of changed) {
-      const draft = drafts[setting.path] ?? "";
-      isSaved = (await write(setting, valueOf(draft, setting, specOf(setting.path)))) && isSaved;
-    }
-    if (isSaved) notify({ variant: "success", title: "Settings saved" });
+  const save = (): void => {
+    const values = settings.flatMap((setting) => {
+      const { path } = setting;
+      const draft = drafts[path];
+      return draft === undefined ? [] : [{ path, value: valueOf(draft, setting, specOf(path)) }];
+    });
+    write(values, "Settings saved");
   };
   const why = settings.every((setting) => whyFixed(setting) !== undefined) ? whyFixed(settings[0]) : undefined;
+  const { error } = change;
+  const wrong =
+    error?.code === "setting.invalid" ? settings.find(({ path }) => path === error.details["path"]) : undefined;
   return (
-    <form
-      className="tl-fields"
-      noValidate
-      onSubmit={(event) => {
-        event.preventDefault();
-        void save();
-      }}
+    <ActForm
+      label="Save"
+      needs="admin"
+      why={why}
+      isPending={change.isPending}
+      error={wrong === undefined ? error : null}
+      onAct={save}
+      beside={
+        <span className="tl-subtle">{wrong === undefined ? why : "Nothing was saved. Correct the marked field."}</span>
+      }
     >
       {settings.map((setting) => (
         <Field
           key={setting.path}
           setting={setting}
           draft={drafts[setting.path]}
-          problem={problems[setting.path]}
+          problem={setting === wrong ? problemText(setting, drafts[setting.path], error?.message ?? "") : undefined}
           why={whyFixed(setting)}
           edit={(draft) => setDrafts((before) => ({ ...before, [setting.path]: draft }))}
-          reset={() => void write(setting, null)}
+          reset={() => write([{ path: setting.path, value: null }])}
         />
       ))}
-      <div className="tl-fields__end">
-        <ActButton needs="admin" variant="secondary" why={why} isPending={change.isPending} onAct={() => void save()}>
-          Save
-        </ActButton>
-        {why !== undefined && <span className="tl-subtle">{why}</span>}
-      </div>
-    </form>
+    </ActForm>
   );
 }
 
@@ -99,11 +93,12 @@ function Field({ setting, draft, problem, why, edit, reset }: FieldProps) {
   const spec = specOf(path);
   const id = `setting-${path}`;
   const range = rangeText(setting);
-  // The message of the service uses the unit of the configuration file.
-  const explained = problem !== undefined && range !== undefined ? `Enter a number from ${range}` : problem;
+  const message = useRef<HTMLSpanElement>(null);
+  useEffect(() => {
+    if (problem !== undefined) message.current?.scrollIntoView({ block: "center" });
+  }, [problem]);
   const help =
-    explained ??
-    (typeof draft === "string" ? [range ?? [], spec.help ?? []].flat().join(". ") || undefined : spec.help);
+    problem ?? (typeof draft === "string" ? [range ?? [], spec.help ?? []].flat().join(". ") || undefined : spec.help);
   return (
     <div className="tl-fields__field">
       <label htmlFor={id}>{spec.label}</label>
@@ -128,6 +123,7 @@ function Field({ setting, draft, problem, why, edit, reset }: FieldProps) {
       {help !== undefined && (
         <span
           id={`${id}-help`}
+          ref={message}
           className="tl-fields__help"
           data-problem={problem !== undefined}
           role={problem === undefined ? undefined : "alert"}
@@ -137,6 +133,17 @@ function Field({ setting, draft, problem, why, edit, reset }: FieldProps) {
       )}
     </div>
   );
+}
+
+/** The message of the service uses the unit of the configuration file, so the form explains numbers itself. */
+function problemText(setting: Setting, draft: Draft | undefined, message: string): string {
+  const { path, minimum = -Infinity, maximum = Infinity } = setting;
+  const range = rangeText(setting);
+  const value = draft === undefined ? undefined : valueOf(draft, setting, specOf(path));
+  const isInRange = typeof value === "number" && value >= minimum && value <= maximum;
+  if (range !== undefined && !isInRange) return `Enter a number from ${range}`;
+  if (range !== undefined && /\bwhole\b|\bint(?:eger)?\b/.test(message)) return `Enter a whole number from ${range}`;
+  return sentence(message.replace(`${path}: `, ""));
 }
 
 function rangeText(setting: Setting): string | undefined {

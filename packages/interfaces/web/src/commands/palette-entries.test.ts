@@ -94,3 +94,8 @@ test("VMs and hosts of a manager have no actions that the manager owns", () => {
   expect(titles("reboot db", [db])).toEqual(["db", "Migrate db"]);
   expect(titles("standby ada", [pve])).toEqual(["ada", "ada maintenance"]);
 });
+
+test("a migration can name its target", () => {
+  expect(parseSearch("migrate web-03 to barbara").text).toBe("web-03");
+  expect(titles("migrate web-03 to barbara", [vm("web-03")])[0]).toBe("Migrate web-03 to barbara");
+});

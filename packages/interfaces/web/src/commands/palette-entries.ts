@@ -105,6 +105,17 @@ const phrases: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function parseSearch(typed: string): ParsedSearch {
+  const { rest: before, target } =
+    /^(?<rest>(?:migrate|move|vmotion) .+) to (?<target>\S+)\s*$/i.exec(typed)?.groups ?? {};
+  if (before !== undefined && target !== undefined) {
+    const { text, actions: meant } = parseSearch(before);
+    const toTarget = ({ title, address, ...action }: Action): Action => ({
+      ...action,
+      title: (name) => `${title(name)} to ${target}`,
+      address: (hit) => `${address(hit)}&target=${encodeURIComponent(target)}`,
+    });
+    return { text, actions: meant.filter(({ words }) => words.includes("migrate")).map(toTarget) };
+  }
   const words = wordsOf(phrases.reduce((text, [phrase, word]) => text.replace(phrase, word), typed));
   for (const word of [words[0], words.at(-1)]) {
     const meant = actions.filter(({ words: known }) => known.some((each) => isMeant(word, each)));

@@ -21,7 +21,17 @@ export interface SheetProps {
 
 export function Sheet({ commands, onClose }: SheetProps) {
   return (
-    <Modal variant="small" isOpen={commands !== undefined} onClose={onClose} aria-label="Shortcuts">
+    <Modal
+      variant="small"
+      isOpen={commands !== undefined}
+      onClose={onClose}
+      onEscapePress={(event) => {
+        // Keeps the page's own shortcut for this key from running too.
+        event.preventDefault();
+        onClose();
+      }}
+      aria-label="Shortcuts"
+    >
       <ModalHeader title="Keyboard shortcuts" />
       <ModalBody>
         <dl className="tl-shortcuts">

@@ -23,10 +23,6 @@ export function ActButton(props: ActButtonProps) {
   const may = useMay(needs);
   const isLost = useLive(({ connection }) => connection.kind === "lost");
   const reason = isLost ? "No connection to the server" : why;
-  // After the first click of a double click, another action may be under the pointer.
-  const onClick = ({ detail: clicks }: MouseEvent): void => {
-    if (clicks < 2) onAct();
-  };
   return (
     <Button
       size="sm"
@@ -35,9 +31,17 @@ export function ActButton(props: ActButtonProps) {
       // PatternFly reserves room for the spinner unless this is undefined.
       isLoading={isPending === true ? true : undefined}
       title={may ? reason : `Requires the ${needs} role`}
-      {...(form === undefined ? { onClick } : { type: "submit", form })}
+      {...(form === undefined ? { onClick: () => onAct() } : { type: "submit", form })}
     >
       {children}
     </Button>
   );
+}
+
+/** Ignores the second click of a double click on any button. After the first, another action may be under the pointer. */
+export function ignoreSecondClick(event: MouseEvent): void {
+  const isButton = event.target instanceof Element && event.target.closest("button.pf-v6-c-button") !== null;
+  if (event.detail < 2 || !isButton) return;
+  event.preventDefault();
+  event.stopPropagation();
 }

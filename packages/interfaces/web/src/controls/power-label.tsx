@@ -1,5 +1,5 @@
-import { pauseKindOf } from "@trunkline/model";
-import type { PowerReason, PowerState, VmObservation } from "@trunkline/model";
+import { pauseKindOf, currentTaskText } from "@trunkline/model";
+import type { PowerReason, PowerState, VmEntry } from "@trunkline/model";
 import { powerTexts } from "../show/power-text.ts";
 import { StateLabel } from "./state-label.tsx";
 
@@ -18,7 +18,24 @@ const passingPauses: Partial<Record<PowerReason, string>> = {
   stopping: "Stopping",
 };
 
-export function PowerLabel({ vm: { power, reason, isLastSeen, allows } }: { readonly vm: VmObservation }) {
+export function PowerLabel({ vm }: { readonly vm: VmEntry }) {
+  const { task } = vm.activity;
+  const isSame = vm.power === "paused" && passingPauses[vm.reason] === task?.label;
+  return (
+    <>
+      <ObservedPower vm={vm} />
+      {task !== null && !isSame && (
+        <>
+          <StateLabel status={task.isWaiting ? undefined : "info"} title={currentTaskText(task)}>
+            {task.label}
+          </StateLabel>
+        </>
+      )}
+    </>
+  );
+}
+
+function ObservedPower({ vm: { power, reason, isLastSeen, allows } }: { readonly vm: VmEntry }) {
   const passing = power === "paused" && !isLastSeen ? passingPauses[reason] : undefined;
   if (passing !== undefined) return <StateLabel title={reason}>{passing}</StateLabel>;
   const isFault = pauseKindOf({ power, reason }) === "fault" && allows === undefined;

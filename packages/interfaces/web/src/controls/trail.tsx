@@ -43,8 +43,6 @@ function CrumbLink({ crumb: { address, path, title, value } }: { readonly crumb:
 function VmLink({ vm }: { readonly vm: string }) {
   const { data } = useAnswer("vms.show", { params: { id: vm } }, { everyMs: limits.slowRefreshMs });
   return (
-    <ScreenLink to={`/vms/${data?.id ?? encodeURIComponent(vm)}`}>
-      {data?.copies[0]?.name ?? "Virtual machine"}
-    </ScreenLink>
+    <ScreenLink to={`/vms/${data?.id ?? encodeURIComponent(vm)}`}>{data?.vm.name ?? "Virtual machine"}</ScreenLink>
   );
 }

@@ -1,11 +1,14 @@
-/** Maps an event to the answers that it invalidates, by the prefix of the API operation. */
+/** Maps an event to the answers that it invalidates, by the API operation or its prefix. */
 import type { ClusterEvent } from "@trunkline/model";
 
 const changedByMoves = ["moves", "vms", "hosts", "balance", "rules", "alarms", "fabric"] as const;
+/** Answers with the tasks and the allowed actions of VMs and hosts. */
+const activities = ["vms.show", "vms.list", "hosts.show", "hosts.list"] as const;
 
 export function invalidatedBy(event: ClusterEvent): readonly string[] {
   switch (event.kind) {
     case "move":
+      return ["moves", ...activities];
     case "move-checked":
     case "move-remark":
       return ["moves"];
@@ -13,7 +16,7 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
       // Plans leave out VMs whose migrations have not ended. After a cancellation, these VMs are still on their host.
       return event.outcome === "cancelled" ? [...changedByMoves, "preview"] : changedByMoves;
     case "disk-move":
-      return ["disk-moves", "disks", "storage", "alarms"];
+      return ["disk-moves", "disks", "storage", "alarms", ...activities];
     case "vm":
       return ["vms"];
     case "host":
@@ -27,7 +30,7 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "batch":
       return ["batches", "maintenance"];
     case "bulk-task":
-      return ["bulk"];
+      return ["bulk", ...activities];
     case "rule":
       return ["rules", "balance", "alarms", "failover"];
     case "quarantine":

@@ -6,13 +6,20 @@ import { limits } from "../limits.ts";
 import { useService } from "./service.ts";
 import type { ActId, Answer, AnswerOptions } from "./use-answer.ts";
 
-type DryRunId = "moves.create" | "disk-moves.create" | "batches.create" | "rules.add" | "updates.create";
+type DryRunId =
+  | "moves.create"
+  | "disk-moves.create"
+  | "batches.create"
+  | "rules.add"
+  | "updates.create"
+  | "maintenance.enter";
 
 /** Types of answers to real actions. A dry run never returns them, so they are removed from the type of a preview. */
 interface Actions {
   readonly "moves.create": { readonly request: unknown };
   readonly "disk-moves.create": { readonly request: unknown };
   readonly "batches.create": { readonly requestedBy: unknown };
+  readonly "maintenance.enter": { readonly evacuations: unknown };
   readonly "rules.add": { readonly rule: unknown };
   readonly "updates.create": { readonly requestedBy: unknown };
 }

@@ -28,7 +28,13 @@ function Provisioned({ pool }: { readonly pool: StoragePool }) {
     provisionedBytes === undefined || capacityBytes === null || capacityBytes === 0
       ? ""
       : ` (${percent(provisionedBytes / capacityBytes)})`;
-  const text = `${dataSize(provisionedBytes)}${ratio}`;
+  // The ratio follows from the size of the pool. Without it, the exported cell is a number.
+  const text = (
+    <>
+      {dataSize(provisionedBytes)}
+      <span aria-hidden>{ratio}</span>
+    </>
+  );
   const growth = `The disks can still grow by ${dataSize(promisedBytes)}`;
   return promisedBytes !== null && freeBytes !== null && promisedBytes > freeBytes ? (
     <StateLabel status="warning" title={`${growth}, but only ${dataSize(freeBytes)} are free`}>

@@ -11,12 +11,14 @@ import { HelpLink } from "./help-link.tsx";
 import mark from "./mark.svg";
 import { ModeBadge } from "./mode-badge.tsx";
 import { NavList, SectionTabs } from "./nav-list.tsx";
+import { PauseBanner } from "./pause-banner.tsx";
 import { PauseSwitch } from "./pause-switch.tsx";
 import { TaskBar } from "./task-bar.tsx";
 import { ThemeChoice } from "./theme-choice.tsx";
 import { UserMenu } from "./user-menu.tsx";
 import { ActiveAlarms, AlarmCount } from "../alarms/active-alarms.tsx";
 import "./frame.css";
+import { ignoreSecondClick } from "../controls/act-button.tsx";
 
 const contentId = "content";
 
@@ -61,7 +63,12 @@ export function Frame() {
   const screen = useRef<HTMLDivElement>(null);
   useHeadingFocus(screen);
   return (
-    <div className="tl-frame" data-connection={isLost ? "lost" : "live"} onClick={followLinks}>
+    <div
+      className="tl-frame"
+      data-connection={isLost ? "lost" : "live"}
+      onClick={followLinks}
+      onClickCapture={ignoreSecondClick}
+    >
       <ActiveAlarms>
         <Page
           masthead={masthead}
@@ -71,6 +78,7 @@ export function Frame() {
           skipToContent={<SkipToContent href={`#${contentId}`}>Skip to content</SkipToContent>}
         >
           <ConnectionBanner />
+          <PauseBanner />
           <SectionTabs />
           <div className="tl-screen" ref={screen}>
             <Outlet />

@@ -44,8 +44,7 @@ export function PauseSwitch() {
   }
   const submit = (): void => {
     const body = { reason: reason.trim() === "" ? defaultReason : reason.trim() };
-    pause.mutate({ body }, { onError: (error) => notify(refusalNotice("Could not pause automation", error)) });
-    setAsking(false);
+    pause.mutate({ body }, { onSuccess: () => setAsking(false) });
   };
   return (
     <>
@@ -73,6 +72,8 @@ export function PauseSwitch() {
           label="Pause"
           isForm
           needs="operator"
+          isPending={pause.isPending}
+          error={pause.error}
           onAct={submit}
           close={() => setAsking(false)}
         >

@@ -12,9 +12,9 @@ import { useMay } from "../session/session.ts";
 import { useCommand } from "../commands/commands.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
 import { byQueueOrder } from "./by-queue-order.ts";
-import { copiedRatio } from "./copied-ratio.ts";
 import { percent } from "../show/units.ts";
 import "./task-bar.css";
+import { copiedRatio } from "@trunkline/model";
 
 type Move = AnswerOf<"moves.show">;
 
@@ -24,7 +24,8 @@ export function TaskBar() {
   const moves = (data?.items ?? []).toSorted(byQueueOrder);
   const disks = useAnswer("disk-moves.list", { query: { isOver: false, limit: 100 } });
   const diskMoves = (disks.data?.items ?? []).toSorted(byQueueOrder);
-  const summary = summaryOf([...moves, ...diskMoves]);
+  const isCut = typeof (data?.nextCursor ?? disks.data?.nextCursor) === "string";
+  const summary = `${summaryOf([...moves, ...diskMoves])}${isCut ? ", and more" : ""}`;
   useCommand({ keys: ".", label: "Show or hide running migrations", run: () => setOpen((was) => !was) });
   return (
     <section className="tl-tasks" aria-label="Tasks">
@@ -62,7 +63,7 @@ function summaryOf(moves: readonly { readonly state: { readonly phase: string } 
 function Task({ move: { request, state, waitsFor, progress: lastRead } }: { readonly move: Move }) {
   const live = useLive(({ progress }) => progress.get(request.id));
   const progress: ProgressMessage["progress"] | null = live ?? lastRead;
-  const { cancel, isPending, dialog } = useCancelMigration(request);
+  const { label, cancel, isPending, dialog } = useCancelMigration(request);
   const isLost = useLive(({ connection }) => connection.kind === "lost");
   const may = useMay("operator") && !isLost;
   const ratio = progress === null ? null : copiedRatio(progress);
@@ -74,7 +75,7 @@ function Task({ move: { request, state, waitsFor, progress: lastRead } }: { read
       {ratio === null ? <span /> : <progress aria-label={`${title}: memory copied`} max={1} value={ratio} />}
       <span className="tl-number">{percent(ratio)}</span>
       <Button variant="link" size="sm" isAriaDisabled={!may || isPending} onClick={cancel}>
-        Cancel
+        {label}
       </Button>
       {dialog}
     </div>

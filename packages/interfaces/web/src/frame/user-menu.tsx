@@ -1,5 +1,4 @@
 import { Dropdown, DropdownItem, DropdownList, MenuToggle } from "@patternfly/react-core";
-import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { useNavigate } from "react-router";
 import { useCommand } from "../commands/commands.tsx";
@@ -9,10 +8,10 @@ import { useCaller } from "../session/session.ts";
 export function UserMenu() {
   const { actor, role } = useCaller();
   const [isOpen, setOpen] = useState(false);
-  const queries = useQueryClient();
   const navigate = useNavigate();
   const logout = useAct("accounts.logout");
-  const leave = (): void => logout.mutate({}, { onSuccess: () => void queries.resetQueries() });
+  // A reload forgets everything of this user, such as the selected VMs.
+  const leave = (): void => logout.mutate({}, { onSuccess: () => location.reload() });
   useCommand({ label: "Log out", isMinor: true, run: leave });
   return (
     <Dropdown

@@ -46,7 +46,8 @@ class Refresher {
     this.#staleBeforeMs = 0;
     void this.#queries.invalidateQueries({
       predicate: ({ queryKey: [id], state }) =>
-        state.dataUpdatedAt < staleBeforeMs || (typeof id === "string" && invalidated.has(id.split(".")[0] ?? "")),
+        state.dataUpdatedAt < staleBeforeMs ||
+        (typeof id === "string" && (invalidated.has(id) || invalidated.has(id.split(".")[0] ?? ""))),
     });
   };
 }

@@ -1,7 +1,7 @@
 /** The map of the Overview with its layers, its replay, and the same data as lists. */
 import { Alert, ToggleGroup, ToggleGroupItem, Button } from "@patternfly/react-core";
 import type { FabricIndex, TrombonePath, LinkOnMap } from "@trunkline/fabric";
-import { unreadSwitches } from "@trunkline/model";
+import { unreadSwitches, copiedRatio } from "@trunkline/model";
 import { useMemo } from "react";
 import { percent, plural, speed } from "../show/units.ts";
 import { DevicePanel } from "./device-panel.tsx";
@@ -23,7 +23,6 @@ import type { Placed } from "./layout.ts";
 import { deviceName, linkNames } from "../network/link-names.ts";
 import { useIsNarrow } from "../show/narrow.ts";
 import { sortLinks } from "./sort-links.ts";
-import { copiedRatio } from "../frame/copied-ratio.ts";
 import { useLive } from "../live/live-provider.tsx";
 import { phaseTexts } from "../moves/outcome-label.tsx";
 import { EmphasisContext, HighlightLegend } from "./highlight-layer.tsx";

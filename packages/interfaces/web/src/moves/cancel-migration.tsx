@@ -8,6 +8,8 @@ import { useAct } from "../data/use-act.ts";
 import { refusalNotice, useNotices } from "../notices/notices.tsx";
 
 export interface CancelMigration {
+  /** "Skip" for a migration of a group, whose other migrations continue. */
+  readonly label: "Skip" | "Cancel";
   readonly cancel: () => void;
   readonly isPending: boolean;
   readonly dialog: ReactNode;
@@ -34,7 +36,9 @@ export function useCancelMigration({ id, vmName, source, asked }: MoveRequest): 
       },
     );
   };
+  const isOfGroup = /^(?:batch|bulk):/.test(asked.parent ?? "");
   return {
+    label: isOfGroup ? "Skip" : "Cancel",
     cancel: () => (evacuation === undefined ? cancel() : setChoice("skip")),
     isPending: cancelMove.isPending || cancelTask.isPending,
     dialog: choice !== undefined && (

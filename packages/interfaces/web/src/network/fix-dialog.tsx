@@ -6,7 +6,7 @@ import type { ConfigChange, FabricIndex } from "@trunkline/fabric";
 import { CodeLine } from "../controls/code-line.tsx";
 import { Dialog } from "../controls/dialog.tsx";
 import { useAct } from "../data/use-act.ts";
-import { refusalNotice, useNotices } from "../notices/notices.tsx";
+import { useNotices } from "../notices/notices.tsx";
 import { findingsOf } from "./findings-of.ts";
 import { plural } from "../show/units.ts";
 import { compareFindings } from "./compare-findings.ts";
@@ -30,7 +30,6 @@ export function FixDialog({ index, wanted, close }: FixDialogProps) {
           notify({ variant: "success", title: `${plural(applied.length, "port")} changed and verified` });
           close();
         },
-        onError: (error) => notify(refusalNotice("No changes applied", error)),
       },
     );
   const lines = renderChanges(
@@ -47,6 +46,7 @@ export function FixDialog({ index, wanted, close }: FixDialogProps) {
       needs="operator"
       isDisabled={changes.length === 0}
       isPending={apply.isPending}
+      error={apply.error}
       onAct={submit}
       close={close}
     >

@@ -4,7 +4,7 @@ import { createContext, useCallback, useContext, useState } from "react";
 import type { ReactNode } from "react";
 import type { TrunklineError } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { errorText } from "../show/error-text.ts";
+import { errorText, hintText } from "../show/error-text.ts";
 import "./notices.css";
 
 export interface Notice {
@@ -23,7 +23,7 @@ export const useNotices = (): Notify => useContext(NoticesContext);
 export const refusalNotice = (title: string, error: TrunklineError): Notice => ({
   variant: "danger",
   title: error.code === "service.timeout" ? title.replace(/^Could not /, "No answer to the request to ") : title,
-  text: `${errorText(error)}. ${error.hint}`,
+  text: `${errorText(error)}. ${hintText(error)}`,
 });
 
 export function NoticesProvider({ children }: { readonly children: ReactNode }) {

@@ -5,7 +5,7 @@ export const failureTexts: Readonly<Record<FailurePhase | "up", string>> = {
   suspect: "Suspected failure",
   fencing: "Powering off",
   fenced: "Powered off, restarting VMs",
-  emptied: "Powered off, VMs restarted",
+  emptied: "Powered off",
   returning: "Returning",
   unproven: "Confirmation required",
   up: "Recovered",

@@ -8,6 +8,8 @@ import { useCaller } from "../session/session.ts";
 export type RowAction = {
   readonly label: string;
   readonly isNewGroup?: boolean;
+  /** Why the action is not possible. Disables the entry, and is its tooltip. */
+  readonly why?: string | undefined;
 } & (
   | { readonly address: string }
   | {
@@ -113,7 +115,8 @@ function Menu({ name, actions, position, close }: MenuProps) {
       }}
     >
       {actions.map((action) => {
-        const isAllowed = !("needs" in action) || mayAct(role, action.needs);
+        const why = "needs" in action && !mayAct(role, action.needs) ? `Requires the ${action.needs} role` : action.why;
+        const isAllowed = why === undefined;
         return (
           <button
             key={action.label}
@@ -122,7 +125,7 @@ function Menu({ name, actions, position, close }: MenuProps) {
             tabIndex={-1}
             data-first={action.isNewGroup === true}
             aria-disabled={!isAllowed}
-            title={isAllowed || !("needs" in action) ? undefined : `Requires the ${action.needs} role`}
+            title={why}
             onClick={() => {
               if (!isAllowed) return;
               close(true);

@@ -4,15 +4,20 @@ import { hasScreen } from "../app/screens.ts";
 import { plural } from "../show/units.ts";
 import type { SelectedVms } from "./selection.ts";
 
-const migrateSelected = "/migrate?vms=selected";
+/** An address with the VMs survives a reload, but HTTP servers limit its length. */
+const vmsInAddress = 100;
+
+const addressOf = (vms: SelectedVms): string =>
+  vms.size > vmsInAddress ? "/migrate?vms=selected" : `/migrate?${[...vms.keys()].map((id) => `vm=${id}`).join("&")}`;
 
 export interface MoveButtonProps {
   readonly vms: SelectedVms;
   readonly isPrimary?: boolean;
   readonly label?: string | undefined;
+  readonly why?: string | undefined;
 }
 
-export function MoveButton({ vms, isPrimary = true, label = "Migrate" }: MoveButtonProps) {
+export function MoveButton({ vms, isPrimary = true, label = "Migrate", why }: MoveButtonProps) {
   const navigate = useNavigate();
   if (!hasScreen("/migrate")) return null;
   const [first] = vms.keys();
@@ -20,8 +25,9 @@ export function MoveButton({ vms, isPrimary = true, label = "Migrate" }: MoveBut
     <ActButton
       needs="operator"
       variant={isPrimary ? "primary" : "secondary"}
+      why={why}
       isDisabled={first === undefined}
-      onAct={() => void navigate(vms.size > 1 ? migrateSelected : `/migrate?vm=${first ?? ""}`)}
+      onAct={() => void navigate(addressOf(vms))}
     >
       {vms.size > 1 ? `Migrate ${plural(vms.size, "VM")}` : label}
     </ActButton>

@@ -1,28 +1,29 @@
 import { useEffect, useEffectEvent, useState } from "react";
-import type { VmObservation, VmPowerAction } from "@trunkline/model";
+import type { VmEntry, VmPowerAction } from "@trunkline/model";
 import { useSearch } from "../data/use-address.ts";
 import { ActButton } from "../controls/act-button.tsx";
 import { useNotices } from "../notices/notices.tsx";
 import { bulkActionTexts } from "../show/bulk-action-text.ts";
-import { powerTexts } from "../show/power-text.ts";
+import { whyRefused } from "../show/refusal.ts";
 import { PowerDialog } from "./power-dialog.tsx";
-import { isHarmless, powerActions, powerActionsIn } from "./power-texts.ts";
+import { hasDialog, isHarmless, powerActions, powerActionsOf } from "./power-texts.ts";
 import { usePower } from "./use-power.ts";
 
-export function PowerButtons({ vm }: { readonly vm: VmObservation }) {
+export function PowerButtons({ vm }: { readonly vm: VmEntry }) {
   const power = usePower();
   const [asked, ask] = useState<VmPowerAction>();
   useRequested(vm, ask);
   return (
     <>
-      {powerActionsIn(vm.power).map((action) => (
+      {powerActionsOf(vm).map((action) => (
         <ActButton
           key={action}
           needs="operator"
           variant={isHarmless(action) ? "primary" : "link"}
+          why={whyRefused(vm.activity.actions[action])}
           isPending={power.pending === action}
           isDisabled={power.pending !== undefined}
-          onAct={() => (isHarmless(action) ? power.act(vm, action) : ask(action))}
+          onAct={() => (hasDialog(action) ? ask(action) : power.act(vm, action))}
         >
           {bulkActionTexts[action].title}
         </ActButton>
@@ -35,19 +36,20 @@ export function PowerButtons({ vm }: { readonly vm: VmObservation }) {
 }
 
 /** The address `?ask=reboot` opens the dialog of the action, so that the search can offer actions. */
-function useRequested({ name, power }: VmObservation, ask: (action: VmPowerAction) => void): void {
+function useRequested({ name, activity }: VmEntry, ask: (action: VmPowerAction) => void): void {
   const [search, changeSearch] = useSearch();
   const notify = useNotices();
   const requested = powerActions.find((action) => action === search.get("ask"));
   const open = useEffectEvent((action: VmPowerAction) => {
     // A reload does not ask again.
     changeSearch({ ask: undefined });
-    if (powerActionsIn(power).includes(action)) ask(action);
+    const why = whyRefused(activity.actions[action]);
+    if (why === undefined) ask(action);
     else
       notify({
         variant: "info",
         title: `Cannot ${bulkActionTexts[action].verb} ${name}`,
-        text: `State: ${powerTexts[power]}`,
+        text: why,
       });
   });
   useEffect(() => {

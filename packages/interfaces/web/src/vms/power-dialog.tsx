@@ -3,7 +3,6 @@ import type { VmName, VmPowerAction } from "@trunkline/model";
 import { Dialog } from "../controls/dialog.tsx";
 import { useAct } from "../data/use-act.ts";
 import { limits } from "../limits.ts";
-import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { bulkActionTexts } from "../show/bulk-action-text.ts";
 import { plural } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";
@@ -13,6 +12,7 @@ import type { SelectedVms } from "./selection.ts";
 import { SkippedVms } from "./skipped-vms.tsx";
 import { useBulkPlan } from "./use-bulk-plan.ts";
 import type { Power } from "./use-power.ts";
+import { StartDialog } from "./start-dialog.tsx";
 
 export interface PowerDialogProps {
   readonly action: VmPowerAction;
@@ -25,7 +25,8 @@ export interface PowerDialogProps {
 export function PowerDialog(props: PowerDialogProps) {
   const [first, second] = props.vms.values();
   if (first === undefined) return null;
-  return second === undefined ? <ForOne {...props} vm={first} /> : <ForMany {...props} />;
+  if (second !== undefined) return <ForMany {...props} />;
+  return props.action === "start" ? <StartDialog {...props} vm={first} /> : <ForOne {...props} vm={first} />;
 }
 
 function ForOne({ action, vm, power, close }: PowerDialogProps & { readonly vm: VmName }) {
@@ -53,8 +54,7 @@ const variantOf = (action: VmPowerAction) => (action === "start" ? "primary" : "
 function ForMany({ action, vms, close }: PowerDialogProps) {
   const plan = useBulkPlan(vms, { action });
   const create = useAct("bulk.create");
-  const notify = useNotices();
-  const { title, verb } = bulkActionTexts[action];
+  const { title } = bulkActionTexts[action];
   const count = plan.data?.vms;
   const names = [...vms.values()].map(({ name }) => name);
   const begin = (): void =>
@@ -62,7 +62,6 @@ function ForMany({ action, vms, close }: PowerDialogProps) {
       { body: { action, vms: [...idsOf(vms)] } },
       {
         onSuccess: close,
-        onError: (error) => notify(refusalNotice(`Could not ${verb} the VMs`, error)),
       },
     );
   return (
@@ -73,6 +72,7 @@ function ForMany({ action, vms, close }: PowerDialogProps) {
       variant={variantOf(action)}
       isDisabled={count === undefined || count === 0}
       isPending={create.isPending}
+      error={create.error}
       onAct={begin}
       close={close}
     >

@@ -1,4 +1,5 @@
-import type { PowerState, VmPowerAction } from "@trunkline/model";
+import type { VmPowerAction, VmEntry } from "@trunkline/model";
+import { isOffered } from "../show/refusal.ts";
 
 export const powerActions: readonly VmPowerAction[] = [
   "start",
@@ -10,14 +11,13 @@ export const powerActions: readonly VmPowerAction[] = [
   "power-off",
 ];
 
-/** Actions that are possible in this state. A suspended guest cannot react to a request to shut down or reboot. */
-export function powerActionsIn(power: PowerState): readonly VmPowerAction[] {
-  if (power === "shutoff") return ["start"];
-  if (power === "paused") return ["resume", "power-off"];
-  return ["shutdown", "reboot", "reset", "suspend", "power-off"];
-}
+/** Actions that fit the state of the VM, including those that something prevents at the moment. */
+export const powerActionsOf = ({ activity }: VmEntry): readonly VmPowerAction[] =>
+  powerActions.filter((action) => isOffered(activity.actions[action]));
 
-/** Harmless actions need no confirmation. */
+/** A start asks for the host, and all other actions except `resume` for a confirmation. */
+export const hasDialog = (action: VmPowerAction): boolean => action !== "resume";
+
 export const isHarmless = (action: VmPowerAction): boolean => action === "start" || action === "resume";
 
 export const vanishes = " The VM is transient and disappears when it stops.";

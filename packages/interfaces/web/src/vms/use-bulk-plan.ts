@@ -29,7 +29,7 @@ export function useBulkPlan(vms: SelectedVms, body: BulkBody, enabled = true): A
     queryFn: async ({ signal }) => {
       const input = { body: { ...body, vms: [...idsOf(vms)], dryRun: true } };
       const answer = await client.call("bulk.create", input, { signal });
-      if ("skipped" in answer) return answer;
+      if ("hosts" in answer) return answer;
       throw new TypeError("the service started a task instead of a preview");
     },
     staleTime: limits.previewRefreshMs,

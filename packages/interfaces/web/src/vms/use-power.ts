@@ -1,4 +1,4 @@
-import type { VmName, VmPowerAction } from "@trunkline/model";
+import type { VmName, VmPowerAction, HostName } from "@trunkline/model";
 import { useAct } from "../data/use-act.ts";
 import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { bulkActionTexts } from "../show/bulk-action-text.ts";
@@ -7,7 +7,7 @@ export type PoweredVm = Pick<VmName, "id" | "name" | "power" | "persistent">;
 
 export interface Power {
   readonly pending: VmPowerAction | undefined;
-  readonly act: (vm: PoweredVm, action: VmPowerAction) => void;
+  readonly act: (vm: PoweredVm, action: VmPowerAction, host?: HostName) => void;
 }
 
 /** Changes the power state of one VM and reports the result. */
@@ -18,10 +18,10 @@ export function usePower(): Power {
   );
   return {
     pending: power.isPending ? power.variables.body.action : undefined,
-    act: ({ id, name, persistent }, action) =>
+    act: ({ id, name, persistent }, action, wanted) =>
       power.mutate(
         // The confirmation has told the user that a transient VM disappears when it stops.
-        { params: { id }, body: { action, ...(persistent ? {} : { mayVanish: true }) } },
+        { params: { id }, body: { action, host: wanted, ...(persistent ? {} : { mayVanish: true }) } },
         {
           onSuccess: ({ host, why, warnings = [] }) =>
             notify({

@@ -1,11 +1,12 @@
 import { useNavigate } from "react-router";
-import type { VmObservation } from "@trunkline/model";
+import type { VmEntry } from "@trunkline/model";
 import { ActButton } from "../controls/act-button.tsx";
 import { MoveButton } from "./move-button.tsx";
 import { PowerButtons } from "./power-buttons.tsx";
+import { isOffered, whyRefused } from "../show/refusal.ts";
 
 export interface VmActionsProps {
-  readonly vm: VmObservation;
+  readonly vm: VmEntry;
   readonly isConsole?: boolean;
 }
 
@@ -15,25 +16,27 @@ export interface VmActionsProps {
  */
 export function VmActions({ vm, isConsole = false }: VmActionsProps) {
   const navigate = useNavigate();
-  const isActive = vm.power !== "shutoff";
-  if (vm.allows !== undefined) {
-    const label = vm.allows.includes("migrate") ? undefined : "Check migration";
-    return isActive && <MoveButton vms={new Map([[vm.id, vm]])} label={label} />;
-  }
+  const { actions } = vm.activity;
+  const vms = new Map([[vm.id, vm]]);
+  if (actions.migrate?.code === "host.managed")
+    return vm.power !== "shutoff" && <MoveButton vms={vms} label="Check migration" />;
   return (
     <>
       <PowerButtons vm={vm} />
-      {(isActive || isConsole) && (
+      {(isOffered(actions.console) || isConsole) && (
         <ActButton
           needs="operator"
           variant="secondary"
           isDisabled={isConsole}
+          why={whyRefused(actions.console)}
           onAct={() => void navigate(`/vms/${vm.id}/console`)}
         >
           Console
         </ActButton>
       )}
-      <MoveButton vms={new Map([[vm.id, vm]])} isPrimary={vm.power === "running"} />
+      {(vm.allows === undefined || vm.power !== "shutoff") && (
+        <MoveButton vms={vms} isPrimary={vm.power === "running"} why={whyRefused(actions.migrate)} />
+      )}
     </>
   );
 }

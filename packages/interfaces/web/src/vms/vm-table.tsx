@@ -11,9 +11,10 @@ import { DataTable } from "../table/data-table.tsx";
 import type { Column, DataTableProps, Selection, Sorting } from "../table/data-table.tsx";
 import type { RowAction } from "../table/row-menu.tsx";
 import { PowerDialog } from "./power-dialog.tsx";
-import { isHarmless, powerActionsIn } from "./power-texts.ts";
+import { hasDialog, powerActionsOf } from "./power-texts.ts";
 import { uptimeText } from "./uptime-text.ts";
 import { usePower } from "./use-power.ts";
+import { isOffered, whyRefused } from "../show/refusal.ts";
 
 export interface VmTableProps extends Pick<DataTableProps<VmEntry>, "exportAs" | "allRows"> {
   readonly vms: readonly VmEntry[];
@@ -29,8 +30,8 @@ export function VmTable({ vms, columns = columnsOnHost, ...others }: VmTableProp
   const power = usePower();
   const [asked, setAsked] = useState<{ readonly vm: VmEntry; readonly action: VmPowerAction }>();
   const ask = (vm: VmEntry, action: VmPowerAction): void => {
-    if (isHarmless(action)) power.act(vm, action);
-    else setAsked({ vm, action });
+    if (hasDialog(action)) setAsked({ vm, action });
+    else power.act(vm, action);
   };
   return (
     <>
@@ -58,13 +59,17 @@ export function VmTable({ vms, columns = columnsOnHost, ...others }: VmTableProp
 }
 
 function actionsOf(vm: VmEntry, ask: (vm: VmEntry, action: VmPowerAction) => void): readonly RowAction[] {
-  const { id, name, power, allows } = vm;
+  const { id, name, allows } = vm;
+  const { actions } = vm.activity;
   if (allows !== undefined)
-    return [{ label: allows.includes("migrate") ? "Migrate" : "Check migration", address: `/migrate?vm=${id}` }];
+    return [{ label: isOffered(actions.migrate) ? "Migrate" : "Check migration", address: `/migrate?vm=${id}` }];
   return [
-    { label: "Migrate", address: `/migrate?vm=${id}` },
-    ...(power === "shutoff" ? [] : [{ label: "Console", address: `/vms/${id}/console` }]),
-    ...powerActionsIn(power).map((action, at) => ({
+    { label: "Migrate", address: `/migrate?vm=${id}`, why: whyRefused(actions.migrate) },
+    ...(isOffered(actions.console)
+      ? [{ label: "Console", address: `/vms/${id}/console`, why: whyRefused(actions.console) }]
+      : []),
+    ...powerActionsOf(vm).map((action, at) => ({
+      why: whyRefused(actions[action]),
       label: bulkActionTexts[action].title,
       act: () => ask(vm, action),
       needs: "operator" as const,

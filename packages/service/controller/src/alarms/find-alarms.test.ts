@@ -170,7 +170,7 @@ describe("alarms", () => {
       loads: new Map([[hostName("kvm1"), values.map(sample)]]),
     });
     const busy = Array.from({ length: 20 }, () => 0.99);
-    expect(alarmTexts(loads(busy))).toEqual(["warning host-cpu: kvm1 uses nearly all of its CPU"]);
+    expect(alarmTexts(loads(busy))).toEqual(["warning host-cpu: kvm1 uses more than 95 % of its CPU"]);
     expect(alarmTexts(loads([...busy.slice(1), 0]))).toEqual([]);
     expect(alarmTexts(loads([...busy.slice(1), null]))).toEqual([]);
     expect(alarmTexts(loads(busy.slice(1)))).toEqual([]);

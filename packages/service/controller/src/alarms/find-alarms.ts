@@ -446,7 +446,9 @@ function busyHosts({ loads, thresholds }: AlarmSources): readonly Untitled[] {
       const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
       if (values.length < limits.alarmLoadSamples || mean < most) return [];
       const why = `average of the last minutes: ${percent(mean)}; alarm threshold: ${percent(most)}`;
-      return [{ ...warning(kind, host), title: `${host} uses nearly all of its ${what}`, why, since, host }];
+      return [
+        { ...warning(kind, host), title: `${host} uses more than ${percent(most)} of its ${what}`, why, since, host },
+      ];
     };
     return [
       ...alarm("host-cpu", "CPU", thresholds.hostCpuRatio, ({ cpuRatio }) => cpuRatio),

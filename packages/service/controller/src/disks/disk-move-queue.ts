@@ -30,6 +30,7 @@ import type { DiskMoveQueueStatus } from "../plane/disk-move-plane.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
 import { DiskMoveRun } from "./disk-move-run.ts";
 import type { TaskLog } from "../state/task-log.ts";
+import type { DiskJob } from "../state/activities.ts";
 
 const limits = {
   retryMs: 15_000,
@@ -165,8 +166,17 @@ export class DiskMoveQueue implements OtherWork {
     return this.#all().find(({ request }) => request.vm === vm);
   }
 
-  begunOf(vm: VmId): JournalDiskMove | undefined {
-    return [...this.#running.values()].find(({ move }) => move.request.vm === vm)?.move;
+  /** Running disk moves come last, so that they replace the queued ones of their VM in an index. */
+  jobs(): readonly DiskJob[] {
+    const queued = [...this.#waiting.values()].toReversed().map(({ move: { request }, waitsFor }): DiskJob => {
+      const why = waitsFor[0]?.message ?? null;
+      return { vm: request.vm, host: request.host, request, phase: "queued", why, progress: null };
+    });
+    const running = [...this.#running.values()].map(({ move: { request }, progress }): DiskJob => {
+      const ratio = progress === null ? null : progress.copiedBytes / Math.max(1, progress.totalBytes);
+      return { vm: request.vm, host: request.host, request, phase: "running", why: null, progress: ratio };
+    });
+    return [...queued, ...running];
   }
 
   onHost(host: HostName): readonly JournalDiskMove[] {

@@ -49,6 +49,13 @@ export class KnownStorage {
     this.#catchUp.outdate();
   }
 
+  /** After a file was written or deleted. The hosts that share a file system with this one show its free space too. */
+  outdateSpace(host: HostName): void {
+    const spaces = new Set(this.#hosts.get(host)?.pools.map(({ space }) => space));
+    const sharing = [...this.#hosts].filter(([, { pools }]) => pools.some(({ space }) => spaces.has(space)));
+    this.outdate([host, ...sharing.map(([name]) => name)]);
+  }
+
   /** Reads the hosts that are due. */
   async poll(signal: AbortSignal): Promise<StorageReading> {
     await this.#catchUp.read(signal);

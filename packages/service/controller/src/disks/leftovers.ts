@@ -52,7 +52,8 @@ export class Leftovers {
     return (await Promise.all(statuses)).toSorted((one, other) => (one.leftAt < other.leftAt ? -1 : 1));
   }
 
-  async remove(id: string, actor: string, signal: AbortSignal): Promise<void> {
+  /** Returns the host that had the file. */
+  async remove(id: string, actor: string, signal: AbortSignal): Promise<HostName> {
     const { world, store, snapshot, log } = this.#options;
     const leftover = (await store.disks.leftovers()).find((one) => one.id === id);
     if (leftover === undefined) throw new TrunklineError("leftover.unknown", `no move left a file with the ID ${id}`);
@@ -64,7 +65,7 @@ export class Leftovers {
       if (await this.#isGone(leftover, signal)) {
         log.info(`${actor} removes ${path} on ${host} from the list: the file no longer exists`, { vm, host });
         await store.disks.removeLeftover(id);
-        return;
+        return host;
       }
       const moving = this.#whyMoving(leftover);
       if (moving !== undefined) throw needed(leftover, moving);
@@ -72,6 +73,7 @@ export class Leftovers {
         log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host }),
       );
       await store.disks.removeLeftover(id);
+      return host;
     } finally {
       this.#removed.delete(id);
     }

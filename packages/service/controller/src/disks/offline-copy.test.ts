@@ -112,6 +112,20 @@ describe("the disk of a stopped VM", () => {
     });
   });
 
+  it("changes the free space of shared pools at once, and so does the deletion of its old image", async () => {
+    await withStoppedVm(async ({ clock, service, begin, reportOf }) => {
+      const free = async (isFresh: boolean) =>
+        (await service.storage.pools(never, isFresh)).items.map(({ id, freeBytes }) => [id, freeBytes]);
+      // The storage watch has read all hosts.
+      await clock.sleep(20_000, never);
+      const id = await begin();
+      await reportOf(id);
+      expect(await free(false)).toEqual(await free(true));
+      await service.storage.removeLeftover(id, "ann", never);
+      expect(await free(false)).toEqual(await free(true));
+    });
+  });
+
   it.each([
     ["snapshots that libvirt lists", { vm: { snapshots: 1 } }, {}, /^disk-snapshots: .*would attach the old image/],
     ["checkpoints in another format", { vm: { checkpoints: 1 } }, { format: "raw" }, /^disk-checkpoints: /],

@@ -64,7 +64,7 @@ export class StorageController implements StoragePlane {
 
   async removeLeftover(id: string, actor: string, signal: AbortSignal): Promise<void> {
     await this.#options.cluster.observe(signal);
-    await this.#leftovers.remove(id, actor, signal);
+    this.known.outdateSpace(await this.#leftovers.remove(id, actor, signal));
   }
 
   async plan(spec: StorageSpec, signal: AbortSignal): Promise<StoragePlan> {

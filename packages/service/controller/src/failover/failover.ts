@@ -202,9 +202,15 @@ export class Failover implements FailoverPlane {
   }
 
   /** Returns the capacity after an evacuation of the host. undefined: Trunkline would not restart its VMs anyway. */
-  capacityWithout(host: HostName, moves: readonly PlannedMove[]): StatusVerdict | undefined {
+  capacityWithout(
+    host: HostName,
+    moves: readonly PlannedMove[],
+    others?: readonly HostName[],
+  ): StatusVerdict | undefined {
     const isOwn = this.#options.world.inventory.hosts.some(({ name }) => name === host);
-    return this.automation === "off" || !isOwn ? undefined : this.#reserve({ without: { host, moves } }).verdict;
+    return this.automation === "off" || !isOwn
+      ? undefined
+      : this.#reserve({ without: { host, others, moves } }).verdict;
   }
 
   #reserve(change: ReserveChange = {}): FailoverReserve {

@@ -17,6 +17,7 @@ import type { NewPowerControl, PowerControlPlane } from "../plane/setup-plane.ts
 import type { StandbyController } from "../power/standby-controller.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { setupOf } from "./device-logins.ts";
+import { notAwake, throwIfRefused } from "@trunkline/scheduler";
 
 export interface PowerControlOptions {
   readonly world: World;
@@ -46,9 +47,14 @@ export class PowerControlRequests implements PowerControlPlane {
     return await setupOf(this.#options.world).power.certificate(url, signal);
   }
 
-  async add(host: HostName, control: NewPowerControl, signal: AbortSignal): Promise<readonly CheckResult[]> {
+  async add(
+    host: HostName,
+    control: NewPowerControl,
+    signal: AbortSignal,
+    isNew = false,
+  ): Promise<readonly CheckResult[]> {
     const { access, credentials } = partsOf(host, control);
-    this.#with(host, access);
+    this.#with(host, access, isNew);
     const { power } = setupOf(this.#options.world);
     const checks = await power.check({ host, hostUuid: this.#uuidOfRunning(host), access, credentials }, signal);
     // No test proves Wake-on-LAN while the host is on. A management controller must answer.
@@ -65,7 +71,7 @@ export class PowerControlRequests implements PowerControlPlane {
               : "Nothing was saved. Check the address, the login and the rights of the user on the management controller.",
       });
     await this.#options.hosts.inTurn(async () => {
-      const changed = this.#with(host, access);
+      const changed = this.#with(host, access, isNew);
       if (credentials !== undefined) power.setAccount(accountOf(host, access.method), credentials);
       await this.#save(changed);
     });
@@ -95,9 +101,13 @@ export class PowerControlRequests implements PowerControlPlane {
       this.#options.world.setup?.power.removeAccount(accountOf(host, method));
   }
 
-  #with(host: HostName, access: PowerAccess): InventoryHost {
+  #with(host: HostName, access: PowerAccess, isNew: boolean): InventoryHost {
     const known = this.#changeable(host);
     const others = (known.power ?? []).filter(({ method }) => method !== access.method);
+    if (isNew && others.length < (known.power ?? []).length)
+      throw new TrunklineError("power.failed", `${host} already has a power control of the method ${access.method}`, {
+        hint: "Nothing was saved. Remove the existing control first.",
+      });
     // Controls are tried in their order, and only management controllers report whether an order worked.
     const power = access.method === "wake-on-lan" ? [...others, access] : [access, ...others];
     const changed = parseHost({ ...known, power });
@@ -115,7 +125,8 @@ export class PowerControlRequests implements PowerControlPlane {
       host,
       "Set its power controls in that file (trunkline help power-control), and restart the controller.",
     );
-    standby.refuseExit(host);
+    const phase = standby.phaseOf(host);
+    if (phase !== "awake") throwIfRefused(notAwake(host, phase));
     return known;
   }
 

@@ -71,3 +71,12 @@ it("a host in the inventory takes precedence over a host of the same name that w
   expect(world.inventory.hosts).toHaveLength(2);
   await expect(service.hosts.remove(hostName("kvm1"), "ann")).rejects.toMatchObject({ code: "host.declared" });
 });
+
+it("a host that was removed in maintenance is not in maintenance when it is added again", async () => {
+  const { service } = await controller(await emptyStore());
+  const host = { name: hostName("kvm3"), uri: "qemu+ssh://root@kvm3/system" };
+  await service.hosts.add(host, "ann");
+  await service.hosts.enterMaintenance(host.name, "ann");
+  await service.hosts.remove(host.name, "ann");
+  expect(await service.hosts.add(host, "ann")).toMatchObject({ maintenance: "no" });
+});

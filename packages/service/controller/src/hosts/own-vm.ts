@@ -1,4 +1,4 @@
-import { TrunklineError, commandLine } from "@trunkline/model";
+import { throwIfRefused, wouldStopController } from "@trunkline/scheduler";
 import type { VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
@@ -13,10 +13,5 @@ export function refuseToStopOwnVm(
   world: Pick<World, "ownMachine">,
   vm: Pick<VmSummary, "id" | "macs" | "name" | "host">,
 ): void {
-  if (!isOwnVm(world, vm)) return;
-  throw new TrunklineError(
-    "vm.runs-trunkline",
-    `Trunkline runs in ${vm.name} and would stop with it: its work and all failover would end, and it could not start the VM again`,
-    { hint: `If you want this, run on ${vm.host}: ${commandLine`virsh shutdown ${vm.name}`}` },
-  );
+  if (isOwnVm(world, vm)) throwIfRefused(wouldStopController(vm));
 }

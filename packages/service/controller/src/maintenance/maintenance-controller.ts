@@ -32,7 +32,7 @@ import type {
   VerdictOf,
   WantedMove,
 } from "@trunkline/scheduler";
-import { assert, commandLine, defined, evacuationTaskId, holdsMemory, messageOf, taskId } from "@trunkline/model";
+import { assert, commandLine, defined, evacuationTaskId, holdsMemory, messageOf } from "@trunkline/model";
 import type {
   EvacuatedVm,
   Evacuation,
@@ -50,7 +50,7 @@ import type { Store, World, ServiceLog } from "@trunkline/ports";
 import type { MaintenanceOptions } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
-import { endOf } from "../moves/move-end.ts";
+import { endOf, endWithSkip } from "../moves/move-end.ts";
 import { refuseToStopOwnVm } from "../hosts/own-vm.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import { moveRequest } from "../moves/move-request.ts";
@@ -102,6 +102,10 @@ export interface PreviewDetails {
   readonly lastChoices?: readonly HostName[];
   /** Changes the results of checks. */
   readonly verdicts?: (verdictOf: VerdictOf) => VerdictOf;
+  /** Further hosts that the same request empties. */
+  readonly others?: readonly HostName[];
+  /** An evacuation for standby copies no disks. */
+  readonly isForStandby?: boolean;
 }
 
 export class MaintenanceController {
@@ -112,6 +116,8 @@ export class MaintenanceController {
   readonly #verdicts = new Map<HostName, KnownVerdicts>();
   readonly #previewed: PreviewedVerdicts;
   readonly #work: EvacuationWork;
+  /** Hosts of a request that has not closed all of its hosts yet. Their evacuations wait. */
+  readonly #closing = new Set<HostName>();
   readonly #retriedMs = new Map<HostName, number>();
 
   constructor(options: MaintenanceControllerOptions) {
@@ -125,7 +131,7 @@ export class MaintenanceController {
       subject: (host) => `the evacuation of ${host}`,
       current: (host) => {
         const evacuation = this.#wanted(host);
-        return evacuation?.state === "running" ? evacuation : undefined;
+        return evacuation?.state === "running" && !this.#closing.has(host) ? evacuation : undefined;
       },
       decide: async (evacuation, signal) => await this.#decide(evacuation, signal),
       save: async (evacuation) => await options.intents.evacuations.put(evacuation),
@@ -147,7 +153,7 @@ export class MaintenanceController {
     host: HostName,
     options: MaintenanceOptions,
     signal: AbortSignal,
-    { lastChoices, verdicts = (of) => of }: PreviewDetails = {},
+    { lastChoices, others, verdicts = (of) => of, isForStandby = false }: PreviewDetails = {},
   ): Promise<EvacuationPlan> {
     const { context, unfinished } = this.#options;
     await this.#options.cluster.preparePlacement();
@@ -155,6 +161,7 @@ export class MaintenanceController {
     const asked = (input: PlanInput): EvacuationInput => ({
       ...input,
       host,
+      others,
       movesStopped,
       lastChoices,
       verdictOf: verdicts(input.verdictOf),
@@ -162,7 +169,12 @@ export class MaintenanceController {
     const evacuation: EvacuationMethods = { shutDown: new Set(this.#named(options)), keepsDisks: new Set() };
     const known = new KnownVerdicts();
     const plan = await planMoves(
-      { ...context(), arrivals: unfinished.all(), copiesDisks: true, evacuation },
+      {
+        ...context(),
+        arrivals: unfinished.all(),
+        evacuation,
+        ...(isForStandby ? { isOptional: true } : { copiesDisks: true }),
+      },
       { options: { ...defaultMoveOptions, allowOffline: movesStopped }, origin: "evacuation", known },
       {
         questions: (input) => evacuationQuestions(asked(input)),
@@ -171,7 +183,7 @@ export class MaintenanceController {
       },
       signal,
     );
-    this.#previewed.add(host, known);
+    if (!isForStandby) this.#previewed.add(host, known);
     return plan;
   }
 
@@ -190,6 +202,19 @@ export class MaintenanceController {
     const { evacuation } = await this.#begin(host, enter, actor);
     assert(evacuation !== undefined, "a host in maintenance has an evacuation");
     return evacuation;
+  }
+
+  /** Closes all hosts before any VM leaves, so that no VM goes from one of them to another. */
+  async enterAll(hosts: readonly HostName[], actor: string, asked: MaintenanceOptions): Promise<readonly Evacuation[]> {
+    const evacuations: Evacuation[] = [];
+    for (const host of hosts) this.#closing.add(host);
+    try {
+      for (const host of hosts) evacuations.push(await this.enter(host, actor, asked));
+    } finally {
+      for (const host of hosts) this.#closing.delete(host);
+      this.pump();
+    }
+    return evacuations;
   }
 
   #named({ shutDown = [] }: MaintenanceOptions): readonly VmId[] {
@@ -436,10 +461,8 @@ export class MaintenanceController {
     const move = await this.#options.store.journal.findMove(id);
     if (move === undefined) return undefined;
     const { vm, target, memoryMiB, asked } = move.request;
-    const end = endOf(move);
-    if (end?.outcome !== "cancelled" || asked.origin !== "evacuation") return { id, vm, target, memoryMiB, end };
-    const [task] = await this.#options.store.tasks.find([taskId("move", id)]);
-    return { id, vm, target, memoryMiB, end: { ...end, skippedBy: task?.cancelledBy ?? undefined } };
+    const end = asked.origin === "evacuation" ? await endWithSkip(this.#options.store, move) : endOf(move);
+    return { id, vm, target, memoryMiB, end };
   }
 }
 

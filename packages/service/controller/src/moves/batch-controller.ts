@@ -22,7 +22,7 @@ import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { batchOf, placedRequests } from "./batch-request.ts";
-import { endOf } from "./move-end.ts";
+import { endWithSkip } from "./move-end.ts";
 import type { MoveQueue } from "./move-queue.ts";
 import { moveRequest } from "./move-request.ts";
 import { planMoves } from "./plan-moves.ts";
@@ -217,7 +217,8 @@ export class BatchController implements BatchPlane {
     const why = this.#refused.get(id);
     if (why !== undefined) return { id, isWaiting: false, end: { outcome: "refused", why } };
     const move = await store.journal.findMove(id);
-    return move === undefined ? undefined : { id, isWaiting: moves.unfinished.waiting.has(id), end: endOf(move) };
+    if (move === undefined) return undefined;
+    return { id, isWaiting: moves.unfinished.waiting.has(id), end: await endWithSkip(store, move) };
   }
 
   async #plan(

@@ -15,9 +15,9 @@ import { setMaxListeners } from "node:events";
 import { budgetPaths } from "@trunkline/fabric";
 import { CopyCurve, initialState, isOver } from "@trunkline/migration";
 import type { PathFinder } from "@trunkline/fabric";
-import { TrunklineError, countText, holdsMemory, messageOf, networkOf, taskId } from "@trunkline/model";
+import { TrunklineError, countText, holdsMemory, messageOf, networkOf, taskId, defined } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
-import { admit, isQuietVm } from "@trunkline/scheduler";
+import { admit, isQuietVm, alreadyMigrating } from "@trunkline/scheduler";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store } from "@trunkline/ports";
 import { replaceLeftover } from "../disks/leftovers.ts";
@@ -196,14 +196,9 @@ export class MoveQueue {
     const binding = [...this.unfinished.admitted(), ...waiting.filter(({ asked }) => asked.origin === "operator")];
     const other = binding.find((move) => move.vm === vm && (move.target !== target || choice !== undefined));
     if (other === undefined) return;
-    throw new TrunklineError(
-      "vm.busy",
-      `${vmName} is already being migrated to ${other.target} (migration ${other.id})`,
-      {
-        hint: "Cancel that migration, or start this one afterwards with --queue (`queue` in the API).",
-        details: { moveId: other.id, source: other.source, target: other.target },
-      },
-    );
+    const { code, message, hint } = alreadyMigrating(vmName, other);
+    const details = { moveId: other.id, source: other.source, target: other.target };
+    throw new TrunklineError(code, message, { details, ...defined({ hint }) });
   }
 
   /** @returns false if the move can no longer be cancelled. A running copy ends shortly afterwards. */

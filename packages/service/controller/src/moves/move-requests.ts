@@ -1,6 +1,6 @@
 import { accuracyOf, isCancellable, networkChoicesOf } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
-import { TrunklineError, acceptedIn, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
+import { TrunklineError, acceptedIn, defined, isBlocked, taskId, unknownsOf, vmsNamed } from "@trunkline/model";
 import type {
   Accuracy,
   ErrorCode,
@@ -14,7 +14,7 @@ import type {
 } from "@trunkline/model";
 import { refuseManaged, sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
-import { targetsOf } from "@trunkline/scheduler";
+import { targetsOf, vmRefusal } from "@trunkline/scheduler";
 import { checkSwitchOver } from "./copy/switch-over.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
@@ -35,10 +35,12 @@ import { clusterOfMove, judgeManagedMove } from "./managed/judge-managed.ts";
 import { RecentPreviews } from "../state/recent-previews.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import type { WakeFor } from "../state/wake-for.ts";
+import type { Activities } from "../state/activities.ts";
 
 export interface MoveRequestsOptions {
   readonly cluster: ClusterView;
   readonly intents: CurrentIntents;
+  readonly activities: Activities;
   readonly moves: MoveQueue;
   readonly moveEvents: MoveEvents;
   readonly taskLog: TaskLog;
@@ -63,9 +65,9 @@ export class MoveRequests implements MovePlane {
     const { cluster, intents, moves } = this.#options;
     cluster.requireReady();
     await unlessAborted(this.unfinished.afterReported(spec.vm), signal);
+    this.#refuseBusy(spec);
     const request = this.#comparedWithPreview(await this.#requestOf(spec, actor, signal, this.#options.wakeFor));
     intents.refuseArrival(request.target);
-    this.#refuseUnsettled(request.vm);
     await moves.request(await this.#withAccepted(request, signal), spec.queue === true);
     return await this.find(request.id);
   }
@@ -210,17 +212,20 @@ export class MoveRequests implements MovePlane {
     return { ...request, choice: { ...choice, why: `${choice.why}; the dry run showed ${shown} (${reason})` } };
   }
 
-  /** @throws move.unsettled. */
-  #refuseUnsettled(vm: VmId): void {
-    for (const { request, state } of this.unfinished.interrupted.values()) {
-      if (request.vm !== vm || state.phase !== "reconciling") continue;
-      const { id, vmName, source, target } = request;
-      throw new TrunklineError(
-        "move.unsettled",
-        `the result of migration ${id} of ${vmName} from ${source} to ${target} is unknown: ${state.why}`,
-        { details: { moveId: id, source, target } },
-      );
-    }
+  /** @throws move.unsettled, vm.busy. */
+  #refuseBusy({ vm, target, queue = false }: MoveSpec): void {
+    const view = this.#options.activities.now();
+    const [first, ...others] = vmsNamed(view.snapshot.vms, vm);
+    // The choice of the VM reports an unknown or ambiguous name.
+    if (first === undefined || others.some(({ id }) => id !== first.id)) return;
+    const facts = view.factsOf(first);
+    const refusal = vmRefusal(facts, "migrate");
+    if (facts.move === undefined || refusal?.kind !== "blocked") return;
+    const other = facts.move.request;
+    // A request may follow another migration, or repeat it.
+    if (refusal.code === "vm.busy" && (queue || target === other.target)) return;
+    const details = { moveId: other.id, source: other.source, target: other.target };
+    throw new TrunklineError(refusal.code, refusal.message, { details, ...defined({ hint: refusal.hint }) });
   }
 
   #viewOf(move: JournalMove): MoveView {

@@ -75,6 +75,7 @@ import type { CutOffHost } from "@trunkline/scheduler";
 import type { ManagerPlane } from "./manager-plane.ts";
 import type { PowerControlPlane, SshPlane, SwitchPlane } from "./setup-plane.ts";
 import type { TaskPlane } from "./task-plane.ts";
+import type { ActivityPlane } from "./activity-plane.ts";
 
 export interface FabricAnswer {
   readonly fabric: Fabric;
@@ -184,7 +185,12 @@ export interface RuleSpec {
   readonly replace?: boolean;
 }
 
-export type PoolSpec = Omit<ResourcePool, "vms">;
+export interface PoolSpec extends Omit<ResourcePool, "vms"> {
+  /** Names or UUIDs of all members. Absent: they stay as they are. */
+  readonly vms?: readonly string[] | undefined;
+  /** Refuses to change an existing pool. */
+  readonly isNew?: boolean;
+}
 
 export interface MoveQueueStatus {
   readonly waitsFor: readonly WaitReason[];
@@ -363,6 +369,8 @@ export interface RulePlane {
 
 export type NewHost = Omit<InventoryHost, "name"> & { readonly name?: HostName };
 
+export type HostGroup = readonly [HostName, ...HostName[]];
+
 export interface HostPlane {
   /** @throws host.unknown. */
   profile(host: HostName, signal: AbortSignal): Promise<HostProfile>;
@@ -388,6 +396,15 @@ export interface HostPlane {
   remove(host: HostName, actor: string): Promise<void>;
 
   previewEvacuation(host: HostName, signal: AbortSignal, options?: MaintenanceOptions): Promise<EvacuationPlan>;
+  /** Plans the evacuations of several hosts together. None of them is a target. @throws host.unknown, usage.invalid. */
+  previewEvacuations(hosts: HostGroup, signal: AbortSignal, options: MaintenanceOptions): Promise<EvacuationPlan>;
+  /** @throws the errors of the preview, and maintenance.blocked if a VM cannot leave. Nothing changes then. */
+  enterMaintenanceOf(
+    hosts: HostGroup,
+    actor: string,
+    signal: AbortSignal,
+    options: MaintenanceOptions & { readonly allowsBlocked: boolean },
+  ): Promise<readonly Evacuation[]>;
   /** Retries a stuck evacuation. Idempotent. @throws host.unknown, host.unreachable. */
   enterMaintenance(host: HostName, actor: string, options?: MaintenanceOptions): Promise<Evacuation>;
   /** Cancels queued migrations of the evacuation. Running ones finish, and VMs return only with `returnVms`. */
@@ -483,6 +500,7 @@ export interface SlowdownPlane {
 }
 
 export interface ControlPlane {
+  readonly activities: ActivityPlane;
   readonly slowdowns: SlowdownPlane;
   readonly problems: ProblemPlane;
   readonly drills: DrillPlane;

@@ -46,7 +46,7 @@ export interface PowerControlPlane {
   list(): readonly HostPowerControls[];
   certificate(url: string, signal: AbortSignal): Promise<Certificate>;
   /** Stores the control only if its test passes. @throws host.declared, host.not-awake, host.unreachable, power.failed. */
-  add(host: HostName, control: NewPowerControl, signal: AbortSignal): Promise<readonly CheckResult[]>;
+  add(host: HostName, control: NewPowerControl, signal: AbortSignal, isNew?: boolean): Promise<readonly CheckResult[]>;
   /** @throws host.unknown, host.unreachable. */
   test(host: HostName, signal: AbortSignal): Promise<readonly CheckResult[]>;
   /** @throws host.declared, host.not-awake, power.no-way. */

@@ -17,7 +17,7 @@ import {
   whyNotWithout,
 } from "@trunkline/scheduler";
 import type { Outlook, PowerInput } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import { messageOf, countText } from "@trunkline/model";
 import type {
   EnergyFigures,
   HostName,
@@ -132,6 +132,15 @@ export class PowerLoop {
     return whyNotWithout(await this.#input(), host) ?? this.#options.whyPassive();
   }
 
+  /** Checks the migrations of the host's VMs. Returns the first VM that cannot leave with its reason, or null. */
+  async whyNotEmptied(host: HostName, signal: AbortSignal): Promise<string | null> {
+    const { blocked } = await this.#options.maintenance.preview(host, {}, signal, { isForStandby: true });
+    const [first] = blocked;
+    if (first === undefined) return null;
+    const others = blocked.length === 1 ? "" : ` (and ${countText(blocked.length - 1, "other VM")})`;
+    return `${first.name}${others} cannot leave: ${first.why}`;
+  }
+
   async preview(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview> {
     const { snapshot, world } = this.#options;
     const standby = this.controller.known(host);
@@ -142,7 +151,8 @@ export class PowerLoop {
       lastExit: standby.lastExit,
       vms: snapshot().vms.filter((vm) => vm.host === host && vm.power !== "shutoff"),
       controls: world.power(host),
-      against: standby.phase === "awake" ? await this.against(host) : null,
+      against:
+        standby.phase === "awake" ? ((await this.against(host)) ?? (await this.whyNotEmptied(host, signal))) : null,
       services: await this.services.ask(host, signal),
     });
   }

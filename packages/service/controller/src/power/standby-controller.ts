@@ -57,6 +57,7 @@ interface PowerPlanner {
   readonly services: HostServicesReader;
   /** Why the host must stay on; null: it may sleep. */
   readonly against: (host: HostName) => Promise<string | null>;
+  readonly whyNotEmptied: (host: HostName, signal: AbortSignal) => Promise<string | null>;
   readonly rested: (host: HostName) => void;
   readonly wakeMs: (host: HostName) => number;
 }
@@ -129,7 +130,11 @@ export class StandbyController {
       });
     if (!canSleepAndWake(this.#options.world, host))
       throw new TrunklineError("power.no-way", `no power control can turn ${host} off and wake it`);
-    const against = await this.#options.power.against(host);
+    const { power } = this.#options;
+    // Automation has planned the migrations already, and an update has emptied the host.
+    const isByUser = by !== powerActor && parent === undefined;
+    const against =
+      (await power.against(host)) ?? (isByUser ? await power.whyNotEmptied(host, this.#abortController.signal) : null);
     if (against !== null)
       throw new TrunklineError("power.needed", `${host} must stay on: ${against}`, {
         hint: `See the reasons with: ${commandLine`trunkline standby explain ${host}`}`,
@@ -226,17 +231,6 @@ export class StandbyController {
 
   async forget(host: HostName): Promise<void> {
     await this.#options.intents.standbys.remove(host);
-  }
-
-  /** Rejects the end of maintenance during standby, because VMs would migrate to a host that is off. */
-  refuseExit(host: HostName): void {
-    const phase = this.phaseOf(host);
-    if (phase === "awake") return;
-    throw new TrunklineError(
-      "host.not-awake",
-      `${host} is ${phase === "asleep" ? "in standby" : phase}. Wake it first`,
-      { details: { host, phase } },
-    );
   }
 
   known(host: HostName): HostStandby {

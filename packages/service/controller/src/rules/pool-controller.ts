@@ -18,6 +18,9 @@ const limits = {
   pools: 1_000,
 } as const;
 
+const noClaim = { shares: "normal", reservation: 0, limit: null } as const;
+const noClaims: ResourceClaims = { cpu: noClaim, memory: noClaim };
+
 export interface PoolControllerOptions {
   readonly intents: CurrentIntents;
   readonly snapshot: () => Snapshot;
@@ -52,16 +55,22 @@ export class PoolController implements PoolPlane {
     }));
   }
 
-  async set(spec: PoolSpec, actor: string, signal: AbortSignal): Promise<PoolStatus> {
+  async set({ vms, isNew = false, ...spec }: PoolSpec, actor: string, signal: AbortSignal): Promise<PoolStatus> {
     await this.#options.cluster.observe(signal);
     return await this.#pools.inTurn(async () => {
       if (spec.parent !== null) this.#find(spec.parent);
       const known = this.#pools.get(spec.name);
+      if (known !== undefined && isNew)
+        throw new TrunklineError("pool.exists", `a pool named ${spec.name} already exists`);
       if (known === undefined && this.#pools.all().length >= limits.pools)
         throw new TrunklineError("pool.invalid", `the limit of ${limits.pools} pools is reached`);
       refuseLimits(spec, spec.name);
       this.#refuseCircle(spec);
-      return await this.#keep([{ ...spec, vms: known?.vms ?? [] }], actor);
+      const before = known?.vms ?? [];
+      if (vms === undefined) return await this.#keep([{ ...spec, vms: before }], actor);
+      // A member keeps its own claims, also if its host no longer has it.
+      const members = vms.map((wanted) => vmsNamed(before, wanted)[0] ?? this.#memberOf(wanted, noClaims));
+      return await this.#keep(this.#withMembers({ ...spec, vms: [] }, members), actor);
     });
   }
 
@@ -77,20 +86,22 @@ export class PoolController implements PoolPlane {
     return await this.#pools.inTurn(async () => {
       const pool = this.#find(name);
       refuseLimits(claims, "a VM");
-      const seen = this.#options.snapshot();
-      const members = vms.map((wanted): PoolVm => {
-        const { id, name: known } = chooseVm(seen, wanted, undefined);
-        return { id, name: known, ...claims };
-      });
-      const ids = new Set(members.map(({ id }) => id));
-      const without = (one: ResourcePool): ResourcePool => ({ ...one, vms: one.vms.filter(({ id }) => !ids.has(id)) });
-      const left = this.#pools
-        .all()
-        .filter((one) => one !== pool && one.vms.some(({ id }) => ids.has(id)))
-        .map(without);
-      const joined = new Map(members.map((member) => [member.id, member]));
-      return await this.#keep([{ ...pool, vms: [...without(pool).vms, ...joined.values()] }, ...left], actor);
+      const members = vms.map((wanted) => this.#memberOf(wanted, claims));
+      return await this.#keep(this.#withMembers(pool, members), actor);
     });
+  }
+
+  #memberOf(wanted: string, claims: ResourceClaims): PoolVm {
+    const { id, name } = chooseVm(this.#options.snapshot(), wanted, undefined);
+    return { id, name, ...claims };
+  }
+
+  /** Returns the pool with these further members, and then the pools that they leave. */
+  #withMembers(pool: ResourcePool, members: readonly PoolVm[]): readonly ResourcePool[] {
+    const joined = new Map(members.map((member) => [member.id, member]));
+    const without = (one: ResourcePool): ResourcePool => ({ ...one, vms: one.vms.filter(({ id }) => !joined.has(id)) });
+    const left = this.#pools.all().filter((one) => one.name !== pool.name && one.vms.some(({ id }) => joined.has(id)));
+    return [{ ...pool, vms: [...without(pool).vms, ...joined.values()] }, ...left.map(without)];
   }
 
   async release(name: string, wanted: string, actor: string): Promise<PoolStatus> {

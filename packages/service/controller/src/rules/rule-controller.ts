@@ -15,6 +15,7 @@ import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
 import { unmatchedNames } from "./unmatched-names.ts";
 import type { NamingSettings } from "./unmatched-names.ts";
+import type { Activities } from "../state/activities.ts";
 
 const limits = {
   /** Time limit for checking the migrations of a dry run again. */
@@ -27,6 +28,7 @@ const limits = {
 export interface RuleControllerOptions {
   readonly world: World;
   readonly intents: CurrentIntents;
+  readonly activities: Activities;
   readonly cluster: ClusterView;
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
@@ -241,8 +243,11 @@ export class RuleController implements RulePlane {
   }
 
   #statusesWith(rules: readonly Rule[]): readonly RuleStatus[] {
-    const { snapshot, unfinished } = this.#options;
-    const index = new RuleIndex({ ...snapshot(), rules: this.#withImported(rules) }, unfinished.all());
+    const { snapshot, activities } = this.#options;
+    // Plans count a VM where it will be. A status counts it where it runs, also on a host in maintenance.
+    const hosts = snapshot().hosts.map((host) => ({ ...host, maintenance: "no" as const }));
+    const vms = activities.now().vms();
+    const index = new RuleIndex({ ...snapshot(), hosts, vms, rules: this.#withImported(rules) }, []);
     const unmatched = new Map(
       unmatchedNames({ snapshot: snapshot(), rules }).map(({ place, problem, fix }) => [
         place.name,

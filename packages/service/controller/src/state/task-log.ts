@@ -29,7 +29,7 @@ export class TaskLog {
   /** Parents of the tasks that were queued at the start. Requests of earlier versions do not name their parent. */
   readonly #parents = new Map<string, string>();
   /** Open tasks that get the event `task` at their end. */
-  readonly #open = new Set<string>();
+  readonly #open = new Map<string, TaskRecord>();
 
   constructor(options: TaskLogOptions) {
     this.#options = options;
@@ -41,6 +41,11 @@ export class TaskLog {
       this.#note(task);
       if (task.state === "queued" && task.parent !== null) this.#parents.set(task.id, task.parent);
     }
+  }
+
+  /** Returns the open tasks of a kind that has no events of its own. */
+  openOf(kind: TaskKindName): readonly TaskRecord[] {
+    return [...this.#open.values()].filter((task) => task.kind === kind);
   }
 
   /** True if the task or its parent is cancelled. */
@@ -94,7 +99,7 @@ export class TaskLog {
 
   #note(task: TaskRecord): void {
     const { id, kind, cancelledBy } = task;
-    if (isTaskOpen(task) && !withOwnEvents.has(kind)) this.#open.add(id);
+    if (isTaskOpen(task) && !withOwnEvents.has(kind)) this.#open.set(id, task);
     else this.#open.delete(id);
     if (cancelledBy === null) this.#cancelled.delete(id);
     else this.#cancelled.add(id);

@@ -1,9 +1,10 @@
 /** Unfinished moves in memory. If memory and journal differ, the journal is right. */
 import type { CopyCurve, MoveState } from "@trunkline/migration";
-import type { MoveId, MoveRequest, Prediction, WaitReason } from "@trunkline/model";
+import type { MoveId, MoveRequest, Prediction, WaitReason, VmId } from "@trunkline/model";
 import type { JournalMove, TransferProgress } from "@trunkline/ports";
-import type { MoveInFlight } from "@trunkline/scheduler";
+import type { MoveInFlight, VmFacts } from "@trunkline/scheduler";
 import type { MoveQueueStatus } from "../plane/control-plane.ts";
+import { copiedRatio } from "@trunkline/model";
 
 export interface WaitingMove {
   readonly request: MoveRequest;
@@ -43,6 +44,8 @@ export interface InterruptedMove {
   againAtMs: number;
   tries: number;
 }
+
+type MoveJob = NonNullable<VmFacts["move"]>;
 
 export class UnfinishedMoves {
   readonly waiting = new Map<MoveId, WaitingMove>();
@@ -100,6 +103,24 @@ export class UnfinishedMoves {
       predicted: running?.predicted ?? null,
       curve: running?.curve.points() ?? [],
     };
+  }
+
+  /** Returns the foremost migration of each VM: an unsettled one, else a running one, else the first in the queue. */
+  jobs(): ReadonlyMap<VmId, MoveJob> {
+    const jobs = new Map<VmId, MoveJob>();
+    const add = (request: MoveRequest, job: Omit<MoveJob, "request">): void => {
+      const isAutomatic = request.asked.origin !== "operator";
+      const { id, source, target } = request;
+      if (!jobs.has(request.vm)) jobs.set(request.vm, { ...job, request: { id, source, target, isAutomatic } });
+    };
+    for (const { request, state } of this.interrupted.values())
+      if (state.phase === "reconciling") add(request, { phase: "unsettled", why: state.why, progress: null });
+      else add(request, { phase: "running", why: null, progress: null });
+    for (const { request, progress } of this.running.values())
+      add(request, { phase: "running", why: null, progress: copiedRatio(progress) });
+    for (const { request, waitsFor } of this.waiting.values())
+      add(request, { phase: "queued", why: waitsFor[0]?.message ?? null, progress: null });
+    return jobs;
   }
 
   isIdle(): boolean {

@@ -4,17 +4,15 @@
  *
  * Invariants:
  * - The record is stored before the action. After a crash, the host is observed again.
- * - Only one run is open, and its steps never run in parallel.
+ * - Only one run works, and its steps never run in parallel.
  */
 import {
   continuedRun,
-  currentHostsOf,
   hostToAdd,
   hostsWithoutWayBack,
   inUpdatePhase,
   isBootOverdue,
   isRebootingForUpdate,
-  isRunOpen,
   isUpdateDue,
   maySoonShutDown,
   nextHostUpdateStep,
@@ -29,6 +27,8 @@ import {
   whyRefused,
   withHost,
   withoutReturn,
+  beingUpdated,
+  throwIfRefused,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
 import {
@@ -40,6 +40,9 @@ import {
   taskId,
   taskOfUpdate,
   vmId,
+  currentHostsOf,
+  isRunOpen,
+  isRunUnderWay,
 } from "@trunkline/model";
 import type {
   ClusterEvent,
@@ -91,6 +94,8 @@ const limits = {
   requestMs: 30_000,
   /** Longest wait for a silent host before VMs return. */
   silenceMs: 600_000,
+  /** Runs that are searched at the start for one that urgent runs have deferred. */
+  loadedRuns: 100,
 } as const;
 
 export interface UpdateControllerOptions {
@@ -122,8 +127,10 @@ export class UpdateController implements UpdatePlane {
   readonly checks: UpdateChecks;
   readonly #options: UpdateControllerOptions;
   readonly #runner: TaskRunner<"run", UpdateRun>;
-  /** The newest run. */
+  /** The open run, or else the newest one. */
   #run: UpdateRun | undefined;
+  /** A run that only waited when an urgent one began. It continues after that run. */
+  #deferred: UpdateRun | undefined;
   /** Hosts whose last order was given by this process and answered. */
   readonly #ordered = new Set<HostName>();
   readonly #hooks: UpdateHooks;
@@ -140,13 +147,20 @@ export class UpdateController implements UpdatePlane {
       retryMs: limits.stepMs,
       current: () => (this.#run?.state === "running" ? this.#run : undefined),
       decide: async (run, signal) => await this.#decide(run, signal),
-      save: async (run) => await this.#put(run),
+      save: async (run) => {
+        await this.#put(run);
+        this.#takeUpDeferred();
+      },
     });
   }
 
   /** Call this before failover starts, which must know whether a silent host is rebooting. */
   async load(): Promise<void> {
-    [this.#run] = await this.#options.store.intents.listUpdateRuns(1);
+    const runs = await this.#options.store.intents.listUpdateRuns(limits.loadedRuns);
+    const unfinished = runs.filter((run) => isRunOpen(run) || this.#failedHostOf(run) !== undefined);
+    // The hold of a host may belong to a run that is older than the last failure of this host.
+    this.#run = unfinished.find((run) => currentHostsOf(run).length > 0) ?? unfinished[0] ?? runs[0];
+    this.#deferred = runs.find((run) => run !== this.#run && isRunOpen(run));
   }
 
   start(): void {
@@ -159,15 +173,15 @@ export class UpdateController implements UpdatePlane {
     await this.#runner.stop();
   }
 
-  isOpen(): boolean {
-    return this.#run !== undefined && isRunOpen(this.#run);
+  isUnderWay(): boolean {
+    return this.#run !== undefined && isRunUnderWay(this.#run);
   }
 
   /** True while the host must stay on because hosts are updated. Hosts that were in standby return to it before that. */
   keepsOn(host: HostName): boolean {
     const updated = this.#run?.hosts.find((one) => one.host === host);
     const isReady = updated?.phase === "returning" || updated?.phase === "done";
-    return this.isOpen() && !(isReady && updated.wasAsleep === true);
+    return this.isUnderWay() && !(isReady && updated.wasAsleep === true);
   }
 
   hasReleased(host: HostName): boolean {
@@ -176,6 +190,10 @@ export class UpdateController implements UpdatePlane {
 
   get newest(): UpdateRun | undefined {
     return this.#run;
+  }
+
+  openRuns(): readonly UpdateRun[] {
+    return [this.#run, this.#deferred].filter((run) => run !== undefined).filter(isRunOpen);
   }
 
   pending(): PendingUpdates {
@@ -196,14 +214,14 @@ export class UpdateController implements UpdatePlane {
   async begin(spec: UpdateSpec, actor: string): Promise<UpdateRun> {
     const { world, cluster } = this.#options;
     cluster.requireReady();
-    this.#refuseSecondRun();
+    this.#refuseSecondRun(spec);
     const { hosts, leftOut } = await chooseHosts(this.#options, spec.hosts, this.#abortController.signal);
     if (hosts.length === 0) {
       const reasons = (leftOut ?? []).map(({ why }) => why);
       throw new TrunklineError("update.refused", ["no host can be updated now", ...reasons].join("; "));
     }
     return await this.#change(async () => {
-      this.#refuseSecondRun();
+      this.#refuseSecondRun(spec);
       const at = world.clock.timestamp();
       const run: UpdateRun = {
         id: world.random.uuid(),
@@ -217,16 +235,36 @@ export class UpdateController implements UpdatePlane {
         hosts: hosts.map((host) => waitingHost(host, at)),
         leftOut,
       };
+      const [waiting] = this.openRuns();
       await this.#put(run, actor);
+      this.#deferred = waiting;
       return run;
     });
   }
 
-  #refuseSecondRun(): void {
+  #failedHostOf({ hosts }: UpdateRun): UpdatedHost | undefined {
+    return hosts.find(({ host, phase }) => phase === "failed" && this.#isHeldForUpdate(host));
+  }
+
+  /** Continues the deferred run, unless the urgent one is open or has left a host out of service. */
+  #takeUpDeferred(): void {
+    const run = this.#run;
+    if (this.#deferred === undefined || run === undefined) return;
+    if (isRunOpen(run) || this.#failedHostOf(run) !== undefined) return;
+    [this.#run, this.#deferred] = [this.#deferred, undefined];
+    this.#runner.wake("run");
+  }
+
+  #refuseSecondRun({ options }: UpdateSpec): void {
     const last = this.#run;
-    if (last !== undefined && isRunOpen(last))
+    const isWaiting = last?.state === "running" && !isRunUnderWay(last) && this.#deferred === undefined;
+    if (isWaiting && options.now !== true)
+      throw new TrunklineError("update.running", `the update run ${last.id} is waiting`, {
+        hint: "Go before it with --now (`now` in the API), or end it with: trunkline host update stop",
+      });
+    if (last !== undefined && isRunOpen(last) && !isWaiting)
       throw new TrunklineError("update.running", `the update run ${last.id} is ${last.state}`);
-    const failed = last?.hosts.find(({ host, phase }) => phase === "failed" && this.#isHeldForUpdate(host));
+    const failed = last && this.#failedHostOf(last);
     if (failed === undefined) return;
     throw new TrunklineError("update.refused", `${failed.host} is still out of service after its failed update`, {
       hint: `Continue the last run with: trunkline host update continue; or take the host back with: ${commandLine`trunkline host maintenance exit ${failed.host}`}`,
@@ -249,6 +287,11 @@ export class UpdateController implements UpdatePlane {
 
   async stop(id: string, actor: string): Promise<UpdateRun> {
     return await this.#change(async () => {
+      if (this.#deferred?.id === id) {
+        const stopped = { ...this.#deferred, state: "stopped", stoppedBy: actor, why: `stopped by ${actor}` } as const;
+        await this.#put(stopped, actor);
+        return stopped;
+      }
       const run = await this.#newest(id);
       if (!isRunOpen(run)) throw new TrunklineError("update.over", `the update run ${id} is ${run.state}`);
       const after = stoppedRun(run, actor, this.#now());
@@ -265,7 +308,11 @@ export class UpdateController implements UpdatePlane {
   }
 
   async list(limit: number): Promise<readonly UpdateRun[]> {
-    return await this.#options.store.intents.listUpdateRuns(limit);
+    const stored = await this.#options.store.intents.listUpdateRuns(limit);
+    const current = this.#run;
+    // A deferred run is older than the runs that went before it.
+    if (current === undefined || !isRunOpen(current) || stored[0]?.id === current.id) return stored;
+    return [current, ...stored.filter(({ id }) => id !== current.id)].slice(0, limit);
   }
 
   /**
@@ -277,10 +324,7 @@ export class UpdateController implements UpdatePlane {
       const run = this.#run;
       const updated = run?.hosts.find((one) => one.host === host);
       if (run === undefined || updated === undefined || !this.#isHeldForUpdate(host)) return;
-      if (updated.phase !== "failed")
-        throw new TrunklineError("update.refused", `${host} is being updated`, {
-          hint: `Stop the update first: ${commandLine`trunkline host update stop ${run.id}`}`,
-        });
+      if (updated.phase !== "failed") throwIfRefused(beingUpdated(host, run));
       if (updated.orders.length > 0 && (updated.failedIn === "rebooting" || updated.failedIn === "emptying")) {
         const bootId = await this.#options.world.software(host).bootId(signal);
         if (bootId === updated.before?.bootId)
@@ -325,13 +369,14 @@ export class UpdateController implements UpdatePlane {
 
   async #change<Result>(change: () => Promise<Result>): Promise<Result> {
     const result = await this.#runner.change(change);
+    this.#takeUpDeferred();
     this.#runner.wake("run");
     return result;
   }
 
   async #put(run: UpdateRun, by?: string): Promise<void> {
     const { store, taskLog, onUpdated } = this.#options;
-    const before = this.#run?.id === run.id ? this.#run : undefined;
+    const before = [this.#run, this.#deferred].find((known) => known?.id === run.id);
     const { id, state, why, requestedBy } = run;
     const changed = run.hosts.filter(({ host, phase, why: reason }) => {
       const earlier = before?.hosts.find((one) => one.host === host);
@@ -352,7 +397,8 @@ export class UpdateController implements UpdatePlane {
       events.push({ ...common, host: null, phase: null, why, by, taskId: isRunOpen(run) ? undefined : task.id });
     await taskLog.write({ tasks: [task], events }, async (change) => {
       await store.intents.putUpdateRun(run, change);
-      this.#run = run;
+      if (this.#deferred?.id === run.id) this.#deferred = undefined;
+      else this.#run = run;
     });
     for (const { host, phase, before: health } of changed)
       if (health !== null && phase !== "emptying") this.checks.forget(host);
@@ -435,6 +481,7 @@ export class UpdateController implements UpdatePlane {
     return whyNoNextHost({
       timeline: timelineOf(this.#options.world.clock),
       ...settings,
+      ...(run.options.now === true && { hours: [] }),
       run,
       alarms: await store.intents.alarms(),
       snapshot: snapshot(),

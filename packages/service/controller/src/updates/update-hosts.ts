@@ -1,6 +1,6 @@
 /** Chooses the hosts of an update run, and decides which of them may be away at the same time. */
-import { currentHostsOf, neededHosts, updateOrder, whyHeld } from "@trunkline/scheduler";
-import { TrunklineError } from "@trunkline/model";
+import { neededHosts, updateOrder, whyHeld } from "@trunkline/scheduler";
+import { TrunklineError, currentHostsOf } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, UpdateRun } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { CurrentIntents } from "../state/current-intents.ts";

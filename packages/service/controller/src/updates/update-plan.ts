@@ -81,7 +81,7 @@ export async function planUpdates(
   return {
     hosts: (await Promise.all(planned)).map(timed),
     leftOut,
-    ...(!isOpen && { closedWindow: updateWindowText(hours, timeZone) }),
+    ...(!isOpen && options.now !== true && { closedWindow: updateWindowText(hours, timeZone) }),
   };
 }
 

@@ -7,8 +7,8 @@
  * - A cancellation is in the record before it is answered. After that, no further VM begins.
  */
 import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults, hostsWithSlots } from "@trunkline/scheduler";
-import { isOwnVm } from "../hosts/own-vm.ts";
-import type { BulkChoice, BulkPace } from "@trunkline/scheduler";
+import type { Activities } from "../state/activities.ts";
+import type { BulkChoice, BulkPace, BulkResult } from "@trunkline/scheduler";
 import {
   afterWaking,
   assert,
@@ -20,6 +20,7 @@ import {
   TrunklineError,
   vmId,
   vmsNamed,
+  bulkTitles,
 } from "@trunkline/model";
 import type {
   BulkAction,
@@ -31,12 +32,14 @@ import type {
   MoveId,
   Snapshot,
   VmId,
+  CurrentTask,
+  VmObservation,
 } from "@trunkline/model";
-import { uriOfHost } from "@trunkline/ports";
+import { uriOfHost, timelineOf } from "@trunkline/ports";
 import type { ServiceLog, Store, TaskChange, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BulkPlane, BulkSpec, MovePlane } from "../plane/control-plane.ts";
-import { endOf } from "../moves/move-end.ts";
+import { endWithSkip } from "../moves/move-end.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { bulkPaceOf } from "./bulk-pace.ts";
 import type { VmPlane } from "../plane/vm-plane.ts";
@@ -54,15 +57,19 @@ const limits = {
   gatherMs: 100,
   storeRetryMs: 5_000,
   stopMs: 10_000,
+  /** Time that a guest has to shut down, as in evacuations and updates. */
+  guestShutdownMs: 300_000,
+  shutdownPollMs: 1_000,
 } as const;
 
 export interface BulkTasksOptions {
   readonly stopSignal: AbortSignal;
-  readonly world: Pick<World, "ownMachine" | "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
-  readonly store: Pick<Store, "intents" | "journal">;
+  readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
+  readonly store: Pick<Store, "intents" | "journal" | "tasks">;
   readonly cluster: Pick<ClusterView, "requireReady">;
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
+  readonly activities: Activities;
   readonly moves: Pick<MovePlane, "request">;
   readonly queue: Pick<MoveQueue, "withdrawn">;
   readonly vms: Pick<VmPlane, "power">;
@@ -81,7 +88,7 @@ interface RunningTask {
   /** Open steps that this process has begun. */
   readonly begun: Set<VmId>;
   /** Results of open steps that the record does not contain yet. */
-  readonly results: Map<VmId, string | null>;
+  readonly results: Map<VmId, BulkResult>;
 }
 
 export class BulkTasks implements BulkPlane {
@@ -108,9 +115,10 @@ export class BulkTasks implements BulkPlane {
     if (!this.#options.outlivesProcess) return;
     for (const [record, vms] of await this.#options.store.intents.runningBulkTasks()) {
       // Earlier versions did not store the ID of a migration, so such steps have no known result either.
-      const unknown = record.open.filter(({ move }) => move === undefined).map(({ vm }) => vm);
-      const results = new Map(unknown.map((vm) => [vm, unknownResult]));
-      this.#running.set(record.task.id, { record, vms, begun: new Set(unknown), results });
+      const begun = record.open.filter(({ move }) => move === undefined);
+      const unknown = begun.filter(({ askedAt }) => askedAt === undefined);
+      const results = new Map<VmId, BulkResult>(unknown.map(({ vm }) => [vm, unknownResult]));
+      this.#running.set(record.task.id, { record, vms, begun: new Set(begun.map(({ vm }) => vm)), results });
     }
   }
 
@@ -195,6 +203,19 @@ export class BulkTasks implements BulkPlane {
     return stored.map(({ task }) => this.#running.get(task.id)?.record.task ?? task);
   }
 
+  /** Returns the VMs that running tasks have not finished. */
+  *unfinishedVms(): Iterable<readonly [VmId, CurrentTask]> {
+    for (const { record, vms } of this.#running.values()) {
+      const { id, action, cancelledBy } = record.task;
+      const title = bulkTitles[action];
+      const task = { id: taskId("bulk", id), kind: "bulk", why: null, progress: null } as const;
+      const waiting = { ...task, label: "Queued", text: `Queued in "${title}"`, isWaiting: true };
+      const begun = { ...task, label: doings[action], text: `${doings[action]} in "${title}"`, isWaiting: false };
+      for (const vm of cancelledBy === undefined ? vms.slice(record.next) : []) yield [vm, waiting];
+      for (const { vm } of record.open) yield [vm, begun];
+    }
+  }
+
   #choose({ action, vms, target, mayVanish, options }: BulkSpec, pace?: BulkPace): BulkChoice {
     const { world, snapshot, unfinished } = this.#options;
     if (target !== undefined) uriOfHost(world, target);
@@ -202,8 +223,9 @@ export class BulkTasks implements BulkPlane {
     const ids = idsOf(vms, seen);
     const mayBeOff = options.allowOffline;
     const arrivals = unfinished.all();
-    const ownVm = seen.vms.find((vm) => isOwnVm(this.#options.world, vm))?.id;
-    return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, ownVm, snapshot: seen, arrivals, pace });
+    const view = this.#options.activities.now();
+    const factsOf = (vm: VmObservation) => view.factsOf(vm);
+    return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, factsOf, snapshot: seen, arrivals, pace });
   }
 
   async #decide(record: BulkRecord): Promise<Decision<BulkRecord>> {
@@ -211,6 +233,7 @@ export class BulkTasks implements BulkPlane {
     const task = this.#running.get(id);
     assert(task !== undefined, "a task with a current record runs");
     for (const { vm, move } of record.open) if (move !== undefined) await this.#readResult(task, vm, move);
+    this.#watchShutdowns(task);
     const next = nextBulkStep(record, {
       at: this.#options.world.clock.timestamp(),
       results: task.results,
@@ -225,40 +248,65 @@ export class BulkTasks implements BulkPlane {
       }
       const due = next.open.filter(({ vm }) => !task.begun.has(vm));
       for (const step of due) this.#begin(task, step);
-      return due.length > 0 ? { waitMs: limits.gatherMs } : "rest";
+      if (due.length > 0) return { waitMs: limits.gatherMs };
+      return next.open.some(({ askedAt }) => askedAt !== undefined) ? { waitMs: limits.shutdownPollMs } : "rest";
     };
     return { next, act };
   }
 
+  /** A request to shut down is not its result: a guest may take minutes, or ignore it. */
+  #watchShutdowns({ record, results }: RunningTask): void {
+    const { activities, world } = this.#options;
+    const { cancelledBy } = record.task;
+    const view = activities.now();
+    for (const { vm, askedAt } of record.open) {
+      if (askedAt === undefined) continue;
+      const copy = view.copyOf(vm);
+      const waitedMs = timelineOf(world.clock).waitedMs(askedAt, world.clock.timestamp());
+      // A transient VM disappears when it stops.
+      if (copy === undefined || (copy.power === "shutoff" && !copy.isLastSeen)) results.set(vm, null);
+      else if (cancelledBy !== undefined) results.set(vm, { kind: "skipped", by: cancelledBy });
+      else if (waitedMs >= limits.guestShutdownMs)
+        results.set(vm, `the guest has not shut down within ${limits.guestShutdownMs / 60_000} min`);
+    }
+  }
+
   /** The migration of a step may have been requested, and may even have ended, before this process began. */
-  async #readResult({ begun, results }: RunningTask, vm: VmId, id: MoveId): Promise<void> {
+  async #readResult({ record, begun, results }: RunningTask, vm: VmId, id: MoveId): Promise<void> {
     const { unfinished, store } = this.#options;
     const isOpen = unfinished.waiting.has(id) || unfinished.running.has(id) || unfinished.interrupted.has(id);
     const move = isOpen || results.has(vm) ? undefined : await store.journal.findMove(id);
     if (isOpen || move !== undefined) begun.add(vm);
-    const end = move === undefined ? null : endOf(move);
+    const end = move === undefined ? null : await endWithSkip(store, move);
     if (end === null) return;
+    const by = end.outcome === "cancelled" ? (end.skippedBy ?? record.task.cancelledBy) : undefined;
+    if (by !== undefined) return void results.set(vm, { kind: "skipped", by });
     const isDone = end.outcome === "completed" && end.isCutOff !== true;
     results.set(vm, isDone ? null : (end.why ?? `the migration was ${end.outcome}`));
   }
 
   #begin(running: RunningTask, { vm, move }: BulkStep): void {
     const { id } = running.record.task;
-    const ended = (why: string | null): void => {
-      running.results.set(vm, why);
+    const ended = (result: BulkResult): void => {
+      running.results.set(vm, result);
       this.#runner.wake(id);
     };
     running.begun.add(vm);
     if (move !== undefined) {
       this.#migrate(running.record, vm, move).then(
         () => this.#runner.wake(id),
-        (error: unknown) => ended(messageOf(error)),
+        (error: unknown) => {
+          const by = running.record.task.cancelledBy;
+          const isCancelled = by !== undefined && error instanceof TrunklineError && error.code === "move.cancelled";
+          ended(isCancelled ? { kind: "skipped", by } : messageOf(error));
+        },
       );
       return;
     }
+    const isShutdown = running.record.task.action === "shutdown";
     const action: Promise<void> = this.#power(running.record, vm)
       .then(
-        () => ended(null),
+        () => ended(isShutdown ? { kind: "asked", at: this.#options.world.clock.timestamp() } : null),
         (error: unknown) => ended(messageOf(error)),
       )
       .finally(() => this.#powerActions.delete(action));
@@ -319,6 +367,17 @@ export class BulkTasks implements BulkPlane {
     await this.#options.taskLog.write({ tasks: [taskOfBulk(task)], events }, save);
   }
 }
+
+const doings: Readonly<Record<BulkAction, string>> = {
+  migrate: "Migrating",
+  start: "Starting",
+  shutdown: "Shutting down",
+  reboot: "Rebooting",
+  reset: "Resetting",
+  suspend: "Suspending",
+  resume: "Resuming",
+  "power-off": "Powering off",
+};
 
 const unknownResult = "the controller was restarted before the result was known; check the VM";
 

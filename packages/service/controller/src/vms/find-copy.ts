@@ -2,6 +2,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { managedError } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
+import { currentCopy } from "@trunkline/scheduler";
 
 export function refuseManagedVm(world: World, vm: VmId, what: string): void {
   for (const cluster of world.managedClusters?.() ?? []) {
@@ -12,12 +13,8 @@ export function refuseManagedVm(world: World, vm: VmId, what: string): void {
 
 /** Returns the active copy of a VM. If all copies are shut off, returns one of them or throws. */
 export function activeCopy({ vms }: Snapshot, vm: VmId, otherwise: "stopped" | "refused"): VmObservation {
-  const copies = vms.filter(({ id }) => id === vm);
-  const fresh = copies.toSorted((one, other) => Number(one.isLastSeen) - Number(other.isLastSeen));
-  const active = fresh.find(({ power }) => power !== "shutoff");
-  const [first] = fresh;
-  if (active !== undefined) return active;
-  if (first === undefined) throw new TrunklineError("vm.unknown", `no host has a VM ${vm}`);
-  if (otherwise === "stopped") return first;
-  throw new TrunklineError("vm.not-running", `${first.name} is not running`);
+  const copy = currentCopy(vms.filter(({ id }) => id === vm));
+  if (copy === undefined) throw new TrunklineError("vm.unknown", `no host has a VM ${vm}`);
+  if (copy.power !== "shutoff" || otherwise === "stopped") return copy;
+  throw new TrunklineError("vm.not-running", `${copy.name} is not running`);
 }

@@ -1,6 +1,6 @@
 /** Chooses the host on which a stopped VM starts. Changes nothing, except that a real start may wake a host. */
-import { TrunklineError, commandLine, holdsMemory, pausedText, pauseKindOf, propertiesOf } from "@trunkline/model";
-import { startPlaceOf } from "@trunkline/scheduler";
+import { TrunklineError, holdsMemory, propertiesOf } from "@trunkline/model";
+import { startPlaceOf, alreadyActive, errorOfRefusal, mayBeRunning, restartPending } from "@trunkline/scheduler";
 import type { Arrival, StartAnswer } from "@trunkline/scheduler";
 import type { HostName, Snapshot, StartPlan, VmId, VmObservation, VmDescription } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
@@ -18,7 +18,7 @@ import { refuseManagedVm } from "./find-copy.ts";
 
 export interface StartPlannerOptions {
   readonly world: World;
-  readonly store: Pick<Store, "definitions">;
+  readonly store: Pick<Store, "definitions" | "journal">;
   readonly cluster: ClusterView;
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
@@ -29,6 +29,9 @@ export interface StartPlannerOptions {
   >;
   readonly startVerdicts: (purpose: "start" | "restart") => Verdicts;
 }
+
+/** Migrations of a VM that are searched for the last completed one. */
+const recentMoves = 10;
 
 export class StartPlanner {
   readonly #options: StartPlannerOptions;
@@ -69,6 +72,9 @@ export class StartPlanner {
     const asleep = new Set(seen.hosts.map(({ name }) => name).filter(runsNothing));
     const judged = startVerdicts(stranded === undefined ? "start" : "restart");
     const arrivals: readonly Arrival[] = unfinished.all();
+    const recent = await store.journal.pageMoves({ vm, isOver: true, limit: recentMoves });
+    const last = recent.find(({ report }) => report?.outcome === "completed")?.request;
+    const placedOn = last?.asked.origin === "operator" ? last.target : undefined;
     const known = new Map<HostName, string | null>();
     for (;;) {
       const answer = startPlaceOf({
@@ -79,6 +85,7 @@ export class StartPlanner {
         failedHome: stranded?.host,
         verdictOf: (name) => known.get(name),
         host,
+        placedOn,
         tie,
       });
       if (answer.kind === "start") {
@@ -103,15 +110,7 @@ export class StartPlanner {
   #refuseIfHostIsOff(vm: VmId, answer: Extract<StartAnswer, { readonly kind: "doubt" | "unknown" }>): void {
     const { failover } = this.#options;
     const restart = failover.waitingRestart(vm);
-    if (restart !== undefined) {
-      const { name, from, phase, why } = restart;
-      const next =
-        phase === "given-up"
-          ? `Remove the cause, and run: ${commandLine`trunkline failover retry ${name}`}`
-          : `The VM starts by itself when this reason ends. Follow it with: ${commandLine`trunkline failover status`}`;
-      const message = `${from} is off, and the restart of ${name} is ${phase === "lost" ? "waiting" : phase}`;
-      throw new TrunklineError("vm.no-place", why === null ? message : `${message}: ${why}`, { hint: next });
-    }
+    if (restart !== undefined) throw errorOfRefusal(restartPending(restart));
     if (answer.kind === "unknown") return;
     const silent = answer.hosts.filter((host) => !failover.isOff(host));
     if (silent.length > 0) throw refusalOf({ ...answer, hosts: silent }, vm);
@@ -169,16 +168,10 @@ export const needsMigration = ({ snapshotCount, hasCheckpoints }: VmDescription)
 export function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm: VmId): TrunklineError {
   switch (answer.kind) {
     case "runs":
-      return alreadyActive(answer);
+      return errorOfRefusal(alreadyActive(answer));
     case "doubt": {
-      const hosts = answer.hosts.join(", ");
-      return new TrunklineError(
-        "vm.in-doubt",
-        `${answer.name} may be running on a host that does not answer: ${hosts}`,
-        {
-          details: { hosts: answer.hosts },
-        },
-      );
+      const { code, message } = mayBeRunning(answer.name, answer.hosts);
+      return new TrunklineError(code, message, { details: { hosts: answer.hosts } });
     }
     case "wake":
       return new TrunklineError("host.not-awake", `${answer.name} needs ${answer.host}, which is in standby`, {
@@ -192,21 +185,4 @@ export function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" 
     case "unknown":
       return new TrunklineError("vm.unknown", `no reachable host has a VM ${vm}`);
   }
-}
-
-function alreadyActive({ name, host, power, reason }: Extract<StartAnswer, { readonly kind: "runs" }>): TrunklineError {
-  const resume = commandLine`trunkline vm resume ${name}`;
-  if (reason === "sleeping")
-    return new TrunklineError("vm.running", `${name} sleeps on ${host}, which has its memory`, {
-      hint: `Wake the guest with: ${resume}`,
-    });
-  if (power === "crashed")
-    return new TrunklineError("vm.running", `${name} has crashed on ${host}, which keeps its memory`, {
-      hint: `End it, and then start it again: ${commandLine`trunkline vm power-off ${name}`}`,
-    });
-  return power === "paused"
-    ? new TrunklineError("vm.running", `${name} is ${pausedText(reason)} on ${host}, which has its memory`, {
-        hint: pauseKindOf({ power, reason }) === "requested" ? `Continue with: ${resume}` : "See: trunkline alarm list",
-      })
-    : new TrunklineError("vm.running", `${name} already runs on ${host}`);
 }

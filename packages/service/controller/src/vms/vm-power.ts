@@ -9,9 +9,8 @@
  * - Actions on the same VM never run in parallel, nor during a queued or running migration of it.
  */
 import { commandLine, pauseKindOf, powerTimeoutMs, TrunklineError } from "@trunkline/model";
-import { otherRunningCopy } from "@trunkline/scheduler";
+import { otherRunningCopy, errorOfRefusal, pausedByMigration, throwIfRefused, vmRefusal } from "@trunkline/scheduler";
 import type {
-  DiskMoveRequest,
   HostName,
   Snapshot,
   StartPlan,
@@ -19,11 +18,13 @@ import type {
   VmId,
   VmObservation,
   VmPowerResult,
+  Refusal,
+  VmAction,
 } from "@trunkline/model";
 import { sharedLimits, unlessAborted } from "@trunkline/ports";
 import type { Store, ServiceLog, Hypervisor } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import { refuseToStopOwnVm } from "../hosts/own-vm.ts";
+import type { Activities } from "../state/activities.ts";
 import type { Failover } from "../failover/failover.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { MovePlane } from "../plane/control-plane.ts";
@@ -75,7 +76,7 @@ export interface VmPowerOptions {
   readonly placements: PlacementTracker;
   /** Aborts when the controller stops. */
   readonly stopSignal: AbortSignal;
-  readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
+  readonly activities: Activities;
 }
 
 export class VmPower {
@@ -91,7 +92,7 @@ export class VmPower {
     await unlessAborted(this.#options.unfinished.afterReported(vm), signal);
     refuseManagedVm(this.#options.world, vm, "its power");
     this.#options.log.info(`${actor} requests ${request.action} of VM ${vm}`, { vm });
-    return await this.#alone(vm, async () => {
+    return await this.#alone(vm, request.action, async () => {
       const { placements } = this.#options;
       if (request.action === "start") {
         const result = await this.#start(vm, request.host, actor, signal);
@@ -110,14 +111,17 @@ export class VmPower {
     await unlessAborted(this.#options.unfinished.afterReported(vm), signal);
     refuseManagedVm(this.#options.world, vm, "its autostart");
     this.#options.log.info(`${actor} turns autostart of VM ${vm} ${isOn ? "on" : "off"}`, { vm });
-    await this.#alone(vm, async () => {
+    await this.#alone(vm, "autostart", async () => {
       const copy = activeCopy(this.#options.snapshot(), vm, "stopped");
-      if (!copy.persistent)
-        throw new TrunklineError("vm.transient", `${copy.name} has no stored definition, so no host can start it`);
       await this.#options.failover.autostarts.set(copy, isOn, signal);
       // libvirt sends no event for this change, and a failover decides by the saved definition.
       await this.#options.definitions.readDefinition(copy.host, vm, signal);
     });
+  }
+
+  /** True while a start or stop of the VM is under way. */
+  isSwitching(vm: VmId): boolean {
+    return this.#busy.has(vm);
   }
 
   /** Checks the disks once more, because another start may have taken one since the plan. */
@@ -240,10 +244,7 @@ export class VmPower {
     if (state.kind === "unreachable") throw new TrunklineError("host.unreachable", state.why);
     if (state.kind === "present" && state.power === "running") throw refusalOf({ ...copy, ...state, kind: "runs" }, vm);
     if (state.kind === "present" && pauseKindOf(state) === "in-transit")
-      throw new TrunklineError(
-        "vm.busy",
-        `${copy.name} was paused by a migration, so it may have run on another host since then`,
-      );
+      throw errorOfRefusal(pausedByMigration(copy.name));
     const crashed = (await this.#options.failover.audit(signal)).down.find((one) => one.vm === vm && one.pausedOn);
     if (crashed !== undefined)
       throw new TrunklineError(
@@ -266,7 +267,6 @@ export class VmPower {
     const copy = activeCopy(this.#options.snapshot(), vm, "refused");
     const { name, host, persistent } = copy;
     const stops = action === "shutdown" || action === "power-off";
-    if (stops || action === "suspend") refuseToStopOwnVm(this.#options.world, copy);
     if (!persistent && !mayVanish && stops)
       throw new TrunklineError(
         "vm.transient",
@@ -324,15 +324,22 @@ export class VmPower {
     return { ...done, power: state.kind === "present" ? state.power : state.kind === "absent" ? "shutoff" : "other" };
   }
 
-  async #alone<T>(vm: VmId, work: () => Promise<T>): Promise<T> {
-    const move = this.#options.unfinished.all().find((request) => request.vm === vm);
-    if (move !== undefined) throw new TrunklineError("vm.busy", `${move.vmName} is being migrated to ${move.target}`);
-    const disk = this.#options.diskMoveOf(vm);
-    if (disk !== undefined)
-      throw new TrunklineError("vm.busy", `${disk.disk} of ${disk.vmName} is being moved to ${disk.to}`, {
-        hint: `Wait until this ends, or cancel it with: ${commandLine`trunkline migration cancel ${disk.id}`}`,
-      });
-    if (this.#busy.has(vm)) throw new TrunklineError("vm.busy", `the VM ${vm} is being started or stopped`);
+  #refusalOf(vm: VmId, action: VmAction): Refusal | null {
+    const view = this.#options.activities.now();
+    const copy = view.copyOf(vm);
+    return copy === undefined ? null : vmRefusal(view.factsOf(copy), action);
+  }
+
+  async #alone<T>(vm: VmId, action: VmAction, work: () => Promise<T>): Promise<T> {
+    const { snapshot, refreshHosts, unfinished } = this.#options;
+    const known = this.#refusalOf(vm, action);
+    // Another tool may have changed the VM's state since the last reading.
+    if (known !== null && known.code !== "vm.busy")
+      await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
+    throwIfRefused(this.#refusalOf(vm, action));
+    // No host lists a lost VM, or a transient one during its migration.
+    if (this.#busy.has(vm) || unfinished.all().some((request) => request.vm === vm))
+      throw new TrunklineError("vm.busy", `the VM ${vm} is being started, stopped or migrated`);
     this.#busy.add(vm);
     try {
       return await work();

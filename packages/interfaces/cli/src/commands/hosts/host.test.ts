@@ -3,27 +3,20 @@ import { runWithController } from "../../access/fake-controller.fixture.ts";
 
 const evacuation = { host: "h1", state: "done", vms: [] };
 const status = { host: "h1", maintenance: "in", evacuation, progress: null, away: [], returning: null };
-const up = { name: "h1", reach: { kind: "up" } };
-const unknown = "it is unknown if VMs run on it, because there is no current data of the host";
-const others = [
-  { name: "off", host: "h1", power: "shutoff" },
-  { name: "elsewhere", host: "h2", power: "running" },
-];
-const late = [
-  { name: "web", host: "h1", power: "running" },
-  { name: "db", host: "h1", power: "paused" },
-];
+const safe = { state: "maintenance", task: null, powerOff: { isSafe: true, advice: "You can service it." } };
+const task = { text: "Update of h1: Installing updates", progress: 0.5, why: null };
+const updating = { state: "updating", task, powerOff: { isSafe: false, advice: "Do not power it off." } };
 
 it.each([
-  [": no VM runs on it", up, others],
-  [", but has 2 active VMs: web, db\n  migrate or shut down each VM before you turn h1 off", up, [...others, ...late]],
-  [`; ${unknown}`, { ...up, reach: { kind: "unreachable" } }, others],
-  [`; ${unknown}`, { ...up, manager: { silentSince: "2026-01-01T00:00:00.000Z" } }, others],
-])("`host maintenance show` reports the present VMs of an evacuated host: %j", async (rest, host, vms) => {
-  const { output } = await runWithController(["host", "maintenance", "show", "h1"], (request) =>
-    request === "GET /api/v1/snapshot" ? { hosts: [host], vms } : status,
-  );
-  expect(output).toBe(`h1 is in maintenance mode${rest}\n`);
+  ["h1 is in maintenance mode: no VM runs on it\n", safe],
+  ["h1: updating\n  Update of h1: Installing updates, 50 %\n  Do not power it off.\n", updating],
+])("`host maintenance show` prints what the controller says about an evacuated host: %j", async (text, activity) => {
+  const { output } = await runWithController(["host", "maintenance", "show", "h1"], (request) => {
+    if (request === "GET /api/v1/snapshot") return { hosts: [{ name: "h1" }], vms: [] };
+    if (request === "GET /api/v1/hosts") return { items: [{ name: "h1", activity }] };
+    return request.includes("/vms") ? { items: [], nextCursor: null } : status;
+  });
+  expect(output).toBe(text);
 });
 
 const unread = {
@@ -43,7 +36,7 @@ it.each([
   ["shown with their last known state", { memoryMiB: 1024 }],
 ])("`vm list` says that the VMs of an unreachable host are %s", async (text, figures) => {
   const { output } = await runWithController(["vm", "list"], (request) =>
-    request.includes("/alarms") ? { items: [] } : { hosts: [{ ...unread, figures }], vms: [] },
+    request.includes("/snapshot") ? { hosts: [{ ...unread, figures }], vms: [] } : { items: [], nextCursor: null },
   );
   expect(output).toContain(`its VMs are ${text}: no answer within 5 s`);
 });
@@ -56,4 +49,13 @@ it.each([
     request.startsWith("DELETE") ? null : { items: [{ rule: { name: "licence", hosts } }] },
   );
   expect(output.includes("licence")).toBe(warns);
+});
+
+it("`host maintenance enter` sends one request for several hosts", async () => {
+  const requests: string[] = [];
+  await runWithController(["host", "maintenance", "enter", "h1", "h2", "--dry-run", "--json"], (request, body) => {
+    if (request.startsWith("POST")) requests.push(`${request} ${body}`);
+    return { waves: [], blocked: [] };
+  });
+  expect(requests).toEqual([expect.stringMatching(/^POST \/api\/v1\/maintenance .*"hosts":\["h1","h2"\]/)]);
 });

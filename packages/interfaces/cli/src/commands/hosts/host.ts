@@ -1,24 +1,35 @@
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import { TrunklineError, countText, hostName, hostNamed, messageOf, unknownsText, versionText } from "@trunkline/model";
+import {
+  TrunklineError,
+  countText,
+  hostName,
+  hostNamed,
+  messageOf,
+  unknownsText,
+  versionText,
+  assert,
+  listText,
+} from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
   HostCompatibility,
   HostName,
-  HostObservation,
   HostProfile,
   Snapshot,
+  HostEntry,
 } from "@trunkline/model";
 import { whyHeld } from "@trunkline/scheduler";
 import { randomUUID } from "node:crypto";
 import { evacuationOfSnapshot } from "@trunkline/planning";
 import { withClient } from "../../access/open-client.ts";
-import type { Access } from "../../access/open-client.ts";
 import { freshSnapshot } from "../../access/fresh-snapshot.ts";
+import { currentState } from "../../access/current-state.ts";
+import type { CurrentState } from "../../access/current-state.ts";
 import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
-import { followEvacuation } from "../../follow/follow-evacuation.ts";
+import { followEvacuation, followEvacuations } from "../../follow/follow-evacuation.ts";
 import type { EvacuationRequest } from "../../follow/follow-evacuation.ts";
 import { addAddCommand } from "./add-hosts.ts";
 import { addConfirmOffCommand } from "./confirm-off.ts";
@@ -32,7 +43,6 @@ import { savedSnapshot } from "../../access/saved-snapshot.ts";
 import { enteredText, maintenanceText, planText } from "../../output/evacuation-text.ts";
 import { hostProfileLines } from "../../output/host-profile-text.ts";
 import { hostListText, hostText } from "../../output/host-text.ts";
-import type { HostStates } from "../../output/host-text.ts";
 import { exitCode, note, printJson, printText } from "../../output/print.ts";
 import { findingLines } from "../../output/text.ts";
 import { localTime } from "../../output/units.ts";
@@ -49,6 +59,7 @@ interface MaintenanceOptions extends GlobalOptions {
   readonly wait?: boolean;
   readonly from?: string;
   readonly leaveStopped?: boolean;
+  readonly allowBlocked?: boolean;
   readonly shutDown?: readonly string[];
 }
 
@@ -91,7 +102,7 @@ function addMaintenanceCommands(host: Command): void {
   const maintenance = host.command("maintenance").description("evacuate a host for maintenance, and get its VMs back");
   maintenance
     .command("enter")
-    .argument("<host>", "name of the host")
+    .argument("<hosts...>", "names of the hosts; no VM migrates from one of them to another")
     .option("--dry-run", "show the order of the migrations, and blocked VMs with their fixes")
     .option("--from <snapshot>", "use a saved snapshot; implies --dry-run")
     .option("--leave-stopped", "leave VMs that are off on the host (default: migrate them, too)")
@@ -99,10 +110,12 @@ function addMaintenanceCommands(host: Command): void {
       "--shut-down <vm...>",
       "shut these VMs down and start them on another host if they cannot migrate otherwise",
     )
+    .option("--allow-blocked", "with several hosts: start even if some VMs cannot leave")
     .option("--no-wait", "return immediately; the controller continues")
-    .description("migrate all VMs away from a host; it accepts no VMs until maintenance ends")
-    .action(async (name: string, _: unknown, command: Command) => {
-      await enter(name, command.optsWithGlobals<MaintenanceOptions>());
+    .description("migrate all VMs away from hosts; they accept no VMs until maintenance ends")
+    .action(async ([name, ...others]: readonly [string, ...string[]], _: unknown, command: Command) => {
+      const options = command.optsWithGlobals<MaintenanceOptions>();
+      await (others.length === 0 ? enter(name, options) : enterSeveral([name, ...others], options));
     });
   maintenance
     .command("exit")
@@ -125,22 +138,10 @@ function addMaintenanceCommands(host: Command): void {
     });
 }
 
-async function readHostStates(access: Access): Promise<HostStates> {
-  const snapshot = await freshSnapshot(access);
-  const silent = snapshot.hosts.filter(({ reach }) => reach.kind === "unreachable");
-  const phases = await Promise.all(
-    silent.map(async ({ name }) => {
-      const { phase } = await access.client.call("power.show", { params: { name } }, { signal: requestTimeout() });
-      return [name, phase] as const;
-    }),
-  );
-  return { snapshot, phases: new Map(phases.filter(([, phase]) => phase !== "awake")) };
-}
-
-function rowOf(host: HostObservation, { snapshot, phases }: HostStates): Record<string, string | number | null> {
-  const { reach, figures, manager } = host;
+function rowOf(host: HostEntry, { vms }: CurrentState): Record<string, string | number | null> {
+  const { reach, figures, manager, standby, activity } = host;
   const versions = manager === undefined ? figures : null;
-  const phase = phases.get(host.name);
+  const phase = reach.kind === "unreachable" ? standby?.phase : undefined;
   const held = whyHeld(host);
   return {
     name: host.name,
@@ -160,17 +161,19 @@ function rowOf(host: HostObservation, { snapshot, phases }: HostStates): Record<
     memoryMiB: figures?.memoryMiB ?? null,
     memoryFreeMiB: figures?.memoryFreeMiB ?? null,
     cpuUsedRatio: figures?.cpuUsedRatio ?? null,
-    vms: figures === null ? null : snapshot.vms.filter((vm) => vm.host === host.name).length,
+    vms: figures === null ? null : vms.filter((vm) => vm.host === host.name).length,
+    activity: activity.state,
+    task: activity.task?.id ?? null,
   };
 }
 
 async function list(options: GlobalOptions): Promise<void> {
   const { states, isEmbedded } = await withClient(options, { acts: false }, async (access) => ({
-    states: await readHostStates(access),
+    states: await currentState(access),
     isEmbedded: access.isEmbedded,
   }));
   const { snapshot } = states;
-  const hosts = snapshot.hosts.map((host) => rowOf(host, states));
+  const hosts = states.hosts.map((host) => rowOf(host, states));
   if (options.json === true) printJson({ takenAt: snapshot.takenAt, hosts });
   else {
     printText(hostListText(states, options.verbose));
@@ -180,7 +183,7 @@ async function list(options: GlobalOptions): Promise<void> {
   for (const name of new Set(silent))
     note(`the manager ${name} cannot be read, so its data is old: trunkline manager list`);
   for (const host of hosts)
-    if (host["why"] !== null && options.json !== true) {
+    if (host["why"] !== null && host["activity"] !== "updating" && options.json !== true) {
       note(`${host["name"]} has been unreachable since ${localTime(String(host["since"]))}: ${host["why"]}`);
       if (host["hint"] !== null) note(`  ${host["hint"]}`);
     }
@@ -188,7 +191,7 @@ async function list(options: GlobalOptions): Promise<void> {
 
 async function show(name: string, options: GlobalOptions): Promise<void> {
   const { names, states, profile, alarms } = await withClient(options, { acts: false }, async (access) => {
-    const read = await readHostStates(access);
+    const read = await currentState(access);
     const known = hostNamed(read.snapshot.hosts, name);
     return {
       states: read,
@@ -200,12 +203,12 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     };
   });
   const { snapshot } = states;
-  const host = hostNamed(snapshot.hosts, name);
+  const host = hostNamed(states.hosts, name);
   if (host === undefined)
     throw new TrunklineError("host.unknown", `there is no host "${name}"`, {
       details: { host: name, known: snapshot.hosts.map((known) => known.name) },
     });
-  const vms = snapshot.vms.filter((vm) => vm.host === host.name);
+  const vms = states.vms.filter((vm) => vm.host === host.name);
   if (options.json === true) {
     printJson({
       host: { ...rowOf(host, states), figures: host.figures },
@@ -223,7 +226,7 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
   printText(
     withAlarms(
       paragraphs([
-        [hostText(host, states), ...equipment, ...nameLines(names).map((line) => `  ${line}`)],
+        [hostText(host, snapshot.takenAt), ...equipment, ...nameLines(names).map((line) => `  ${line}`)],
         ...vmList,
         ...containerTable([host]),
       ]),
@@ -286,10 +289,7 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     if (options.dryRun === true) return { plan };
     if (options.json !== true) note(planText(plan, options.verbose));
     const waits = options.wait !== false;
-    if (!waits && isEmbedded)
-      throw new TrunklineError("service.unreachable", "--no-wait needs a running controller", {
-        hint: "Leave out --no-wait, or start a controller with: trunkline serve",
-      });
+    if (!waits && isEmbedded) throw needsController();
     return {
       plan,
       evacuation: await followEvacuation(client, name, request, {
@@ -303,17 +303,55 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
   showOutcome(entered, options);
 }
 
+const needsController = (): TrunklineError =>
+  new TrunklineError("service.unreachable", "--no-wait needs a running controller", {
+    hint: "Leave out --no-wait, or start a controller with: trunkline serve",
+  });
+
+async function enterSeveral(names: readonly string[], options: MaintenanceOptions): Promise<void> {
+  const { from, dryRun = false, wait: waits = true, json = false, verbose, shutDown, allowBlocked } = options;
+  if (from !== undefined) throw new TrunklineError("usage.invalid", "--from plans the evacuation of one host only");
+  const body = { hosts: names.map(hostName), moveStopped: options.leaveStopped !== true, shutDown, allowBlocked };
+  const { plan, evacuations } = await withClient(options, { acts: !dryRun }, async ({ client, isEmbedded }) => {
+    if (!waits && isEmbedded) throw needsController();
+    const request = async (isDryRun: boolean) => {
+      const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
+      return await client.call("maintenance.enter", { body: { ...body, dryRun: isDryRun } }, callOptions);
+    };
+    const planned = await request(true);
+    assert("waves" in planned, "a dry run returns a plan");
+    if (planned.failoverCapacity?.state === "bad")
+      note(`warning: while ${listText(names)} are in maintenance: ${planned.failoverCapacity.summary}`);
+    if (dryRun) return { plan: planned, evacuations: null };
+    if (!json) note(planText(planned, verbose));
+    const begin = async (): Promise<readonly Evacuation[]> => {
+      const answer = await request(false);
+      assert("evacuations" in answer, "a request that is no dry run returns evacuations");
+      return answer.evacuations;
+    };
+    return {
+      plan: planned,
+      evacuations: await followEvacuations(client, begin, { waits, plan: planned, json, verbose }),
+    };
+  });
+  if (json) printJson({ plan, evacuations });
+  else
+    printText(evacuations === null ? [planText(plan, verbose), "nothing was changed"] : evacuations.map(enteredText));
+  const isWell = evacuations === null ? plan.blocked.length === 0 : evacuations.every(wentWell);
+  process.exitCode = isWell ? exitCode.success : exitCode.failed;
+}
+
+const wentWell = ({ state, vms }: Evacuation): boolean =>
+  (state === "done" || state === "running") &&
+  vms.every(({ reached, startedAgain }) => reached !== false && startedAgain !== false);
+
 function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions): void {
   if (options.json === true) printJson({ plan, evacuation: evacuation ?? null });
   else
     printText(
       evacuation === undefined ? [planText(plan, options.verbose), "nothing was changed"] : enteredText(evacuation),
     );
-  const isWell =
-    evacuation === undefined
-      ? plan.blocked.length === 0
-      : evacuation.state !== "stuck" &&
-        evacuation.vms.every(({ reached, startedAgain }) => reached !== false && startedAgain !== false);
+  const isWell = evacuation === undefined ? plan.blocked.length === 0 : wentWell(evacuation);
   process.exitCode = isWell ? exitCode.success : exitCode.failed;
 }
 
@@ -341,8 +379,10 @@ async function showMaintenance(name: string, options: GlobalOptions): Promise<vo
       { signal: requestTimeout() },
     );
     if (options.json === true) printJson(shown);
-    else
-      printText(maintenanceText(shown, shown.evacuation?.state === "done" ? await freshSnapshot(access) : undefined));
+    else {
+      const host = (await currentState(access)).hosts.find((one) => one.name === shown.host);
+      printText(maintenanceText(shown, host?.activity));
+    }
   });
 }
 

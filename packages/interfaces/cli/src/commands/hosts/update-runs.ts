@@ -12,6 +12,9 @@ import { exitCode, printJson, printText } from "../../output/print.ts";
 import { positiveInteger } from "../vms/move-options.ts";
 import { updatePlanText, updateRunText } from "../../output/update-text.ts";
 import { localTime } from "../../output/units.ts";
+import { cutList } from "../../output/cut-list.ts";
+
+const listedRuns = 20;
 
 type Body = InputOf<"updates.create">["body"];
 
@@ -22,7 +25,7 @@ interface WaitOptions extends GlobalOptions {
 interface RunOptions
   extends
     WaitOptions,
-    Pick<Body, "pause" | "return" | "reboot" | "install" | "shutDown" | "allowRemoval" | "acceptLicenses"> {
+    Pick<Body, "pause" | "return" | "reboot" | "install" | "shutDown" | "allowRemoval" | "acceptLicenses" | "now"> {
   readonly atOnce?: string;
   readonly dryRun?: boolean;
 }
@@ -36,6 +39,7 @@ export function addRebootCommand(host: Command): void {
     .option("--pause <first|each>", "wait for an operator after the first host, or after each")
     .option("--return <home|none>", "home: VMs migrate back when their host is ready", "home")
     .option("--shut-down <vms...>", "shut these VMs down while their host reboots")
+    .option("--now", "ignore the update window, and go before a run that waits")
     .option("--no-wait", "return immediately; the controller continues")
     .description("empty, reboot and check hosts, one after the other; their VMs return")
     .action(async (names: readonly string[], _: unknown, command: Command) => {
@@ -58,6 +62,7 @@ export function addUpdateRunCommands(update: Command): void {
     )
     .option("--shut-down <vms...>", "shut these VMs down while their host is updated")
     .option("--allow-removal <packages...>", "let the updates remove these packages")
+    .option("--now", "ignore the update window, and go before a run that waits")
     .option("--accept-licenses", "accept the licenses that zypper asks for")
     .option("--no-wait", "return immediately; the controller continues")
     .description("empty, update, reboot and check hosts, one after the other; their VMs return")
@@ -98,7 +103,7 @@ export function addUpdateRunCommands(update: Command): void {
 }
 
 async function run(names: readonly string[], options: RunOptions): Promise<void> {
-  const { pause, return: returnTo, reboot, install, shutDown, allowRemoval, acceptLicenses } = options;
+  const { pause, return: returnTo, reboot, install, shutDown, allowRemoval, acceptLicenses, now } = options;
   const atOnce = positiveInteger("--at-once", options.atOnce ?? "1");
   const body: Body = {
     hosts: names.map(hostName),
@@ -110,6 +115,7 @@ async function run(names: readonly string[], options: RunOptions): Promise<void>
     shutDown,
     allowRemoval,
     acceptLicenses,
+    now,
   };
   const answer = await withClient(options, { acts: options.dryRun !== true }, async (access) =>
     options.dryRun === true
@@ -189,12 +195,14 @@ async function runOf(client: Client, id: string | undefined): Promise<UpdateRun>
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { items } = await withClient(
+  const listed = await withClient(
     options,
     { acts: false },
-    async ({ client }) => await client.call("updates.list", { query: {} }, { signal: requestTimeout() }),
+    async ({ client }) =>
+      await client.call("updates.list", { query: { limit: listedRuns + 1 } }, { signal: requestTimeout() }),
   );
-  if (options.json === true) printJson({ runs: items });
+  const { items, isCut } = cutList(listed.items, listedRuns, "see older ones with: trunkline task list --since TIME");
+  if (options.json === true) printJson({ runs: items, isCut });
   else
     printText(
       tableLines(items, [

@@ -15,6 +15,7 @@ import type { BatchOptionTexts } from "./batch-body.ts";
 import { addMoveOptions, repeated } from "./move-options.ts";
 import { localTime } from "../../output/units.ts";
 import { whenAwake } from "../../follow/when-awake.ts";
+import { cutList } from "../../output/cut-list.ts";
 
 interface RunOptions extends GlobalOptions, BatchOptionTexts {
   readonly dryRun?: boolean;
@@ -117,13 +118,18 @@ function show(batch: Batch, options: GlobalOptions): void {
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { items } = await withClient(
+  const listed = await withClient(
     options,
     readOnly,
     async ({ client }) =>
-      await client.call("batches.list", { query: { limit: listedBatches } }, { signal: requestTimeout() }),
+      await client.call("batches.list", { query: { limit: listedBatches + 1 } }, { signal: requestTimeout() }),
   );
-  if (options.json === true) printJson({ batches: items });
+  const { items, isCut } = cutList(
+    listed.items,
+    listedBatches,
+    "see older ones with: trunkline task list --since TIME",
+  );
+  if (options.json === true) printJson({ batches: items, isCut });
   else
     printText(
       tableLines(

@@ -14,6 +14,7 @@ import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 import { followTask } from "../../follow/follow-task.ts";
 import type { Lines } from "../../output/lines.ts";
+import { cutList } from "../../output/cut-list.ts";
 
 interface RunOptions extends GlobalOptions, MoveOptionTexts {
   readonly all?: boolean;
@@ -36,6 +37,7 @@ const actions: readonly BulkAction[] = [
   "power-off",
 ];
 const listedTasks = 20;
+const namedVms = 50;
 const pollMs = 500;
 const readOnly = { acts: false, needsInventory: false } as const;
 
@@ -52,7 +54,7 @@ export function addBulkCommands(program: Command): void {
       .option("--match <text>", "all VMs whose name, IP address, MAC address or UUID contains this text")
       .option("--to <host>", "target of the migrations (default: the best host for each VM)")
       .option("--may-vanish", "also stop VMs without a stored definition, which disappear when they stop")
-      .option("--wait", "wait until all VMs are done; Ctrl-C cancels the task")
+      .option("--wait", "wait until all VMs are done, after a shutdown until they are off; Ctrl-C cancels the task")
       .option("--dry-run", "show what would happen"),
   ).action(async (action: string, vms: readonly string[], _: unknown, command: Command) => {
     await run(action, vms, command.optsWithGlobals<RunOptions>());
@@ -101,10 +103,15 @@ async function run(typed: string, named: readonly string[], options: RunOptions)
     const target = to === undefined ? undefined : hostName(to);
     const body: InputOf<"bulk.create">["body"] = { action, vms, target, mayVanish, dryRun, ...moveOptionsOf(options) };
     const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
+    if (dryRun !== true) {
+      const input = { body: { ...body, dryRun: true } };
+      const plan = await client.call("bulk.create", input, { signal: requestTimeout("long") });
+      if (!("id" in plan)) for (const line of skippedLines(plan)) note(line);
+    }
     const answer = await client.call("bulk.create", { body }, callOptions);
     if ("id" in answer) show(options.wait === true ? await ended(client, answer, isJson) : answer, options);
     else if (isJson) printJson({ plan: answer });
-    else printText(planText(answer));
+    else printText(planText(answer, options.verbose));
   });
 }
 
@@ -137,14 +144,15 @@ const cancelTask = async (client: Client, id: string): Promise<BulkTask> =>
   await client.call("bulk.cancel", { params: { id } }, { signal: requestTimeout(), idempotencyKey: randomUUID() });
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { items } = await withClient(
+  const listed = await withClient(
     options,
     readOnly,
     async ({ client }) =>
-      await client.call("bulk.list", { query: { limit: listedTasks } }, { signal: requestTimeout() }),
+      await client.call("bulk.list", { query: { limit: listedTasks + 1 } }, { signal: requestTimeout() }),
   );
+  const { items, isCut } = cutList(listed.items, listedTasks, "see older ones with: trunkline task list --since TIME");
   if (options.json === true) {
-    printJson({ tasks: items });
+    printJson({ tasks: items, isCut });
     return;
   }
   printText(
@@ -173,17 +181,28 @@ function show(task: BulkTask, options: GlobalOptions): void {
     printJson({ task });
     return;
   }
-  const { id, action, state, vms, done, failed, failures } = task;
-  printText(`${actionText(action)} of ${countText(vms, "VM")}: ${state}, ${done} done, ${failed} failed`);
+  const { id, action, state, vms, done, failed, failures, skipped = 0, cancelledBy = task.skippedBy } = task;
+  const result = state === "cancelled" && cancelledBy !== undefined ? `cancelled by ${cancelledBy}` : state;
+  const counts = `${done} done, ${failed} failed${skipped === 0 ? "" : `, ${skipped} cancelled`}`;
+  printText(`${actionText(action)} of ${countText(vms, "VM")}: ${result}, ${counts}`);
   for (const { name, why } of failures) printText(`  ${name}: ${why}`);
+  if (failed > failures.length) printText(`  and ${countText(failed - failures.length, "more failure")}`);
   if (state === "running") printText(`follow it with: ${commandLine`trunkline bulk show ${id}`}`);
 }
 
-function planText({ action, vms, skipped, hosts, predictedMs }: BulkPlan): Lines {
+const namesText = (names: readonly string[], all: number): string =>
+  `${names.join(", ")}${all > names.length ? ` and ${all - names.length} more` : ""}`;
+
+const skippedLines = ({ skipped }: BulkPlan): readonly string[] =>
+  skipped.map(({ why, vms, names }) => `not changed: ${vms} (${why}): ${namesText(names, vms)}`);
+
+function planText(plan: BulkPlan, verbose = false): Lines {
+  const { action, vms, names = [], hosts, predictedMs } = plan;
+  const changed = vms === 0 ? [] : [`  VMs: ${namesText(verbose ? names : names.slice(0, namedVms), vms)}`];
   const rows = hosts.map(({ host, leaving, arriving }) =>
     action === "migrate" ? `  ${host}: ${leaving} leave, ${arriving} arrive` : `  ${host}: ${leaving}`,
   );
-  const left = skipped.map(({ why, vms: count, names }) => `  not changed: ${count} (${why}): ${names.join(", ")}`);
+  const left = skippedLines(plan).map((line) => `  ${line}`);
   const time = predictedMs === undefined ? "" : `, about ${roughly(predictedMs)}`;
-  return [`${actionText(action)} of ${countText(vms, "VM")}${time}`, ...rows, ...left];
+  return [`${actionText(action)} of ${countText(vms, "VM")}${time}`, ...rows, ...changed, ...left];
 }

@@ -87,5 +87,5 @@ it("`migration list` lists the migrations of a controller that cannot move disks
   const { port } = server.address() as AddressInfo;
   const { exitCode, output } = await run("list", "--json", "--server", `http://127.0.0.1:${port}`);
   server.close();
-  expect([exitCode, JSON.parse(output)]).toEqual([0, { moves: [], diskMoves: [] }]);
+  expect([exitCode, JSON.parse(output)]).toEqual([0, { moves: [], diskMoves: [], isCut: false }]);
 });

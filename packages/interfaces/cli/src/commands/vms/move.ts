@@ -14,6 +14,7 @@ import { rateOf } from "./move-options.ts";
 import { accuracyText, checkLines, phaseText, reportText, shortId } from "../../output/text.ts";
 import { duration, localTime, percent, rate as rateText } from "../../output/units.ts";
 import { confirm } from "../../access/confirm.ts";
+import { cutList } from "../../output/cut-list.ts";
 
 type Move = AnswerOf<"moves.show">;
 
@@ -117,10 +118,11 @@ function noDiskMoves(error: unknown): { readonly items: readonly [] } {
 }
 
 async function list(options: ListOptions): Promise<void> {
-  const query = { limit: listedMoves, ...(options.waiting === true ? { isOver: false } : {}) };
-  const items = await withClient(options, readOnly, async ({ client }) => await listAll(client, query));
+  const query = { limit: listedMoves + 1, ...(options.waiting === true ? { isOver: false } : {}) };
+  const listed = await withClient(options, readOnly, async ({ client }) => await listAll(client, query));
+  const { items, isCut } = cutList(listed, listedMoves, "see older ones with: trunkline task list --since TIME");
   if (options.json === true) {
-    printJson({ moves: items.filter((move) => !isOfDisk(move)), diskMoves: items.filter(isOfDisk) });
+    printJson({ moves: items.filter((move) => !isOfDisk(move)), diskMoves: items.filter(isOfDisk), isCut });
     return;
   }
   if (items.length === 0) {

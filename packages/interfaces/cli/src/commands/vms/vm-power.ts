@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { TrunklineError, commandLine, hostName, vmsNamed } from "@trunkline/model";
 import type { StartPlan, VmId, VmPowerAction, VmPowerResult } from "@trunkline/model";
 import type { Command } from "commander";
@@ -17,6 +18,7 @@ interface StartOptions extends GlobalOptions {
 
 interface StopOptions extends GlobalOptions {
   readonly mayVanish?: boolean;
+  readonly wait?: boolean;
 }
 
 const stops = {
@@ -41,6 +43,7 @@ export function addVmPowerCommands(vm: Command): void {
     const added = vm.command(action).argument("<vm>", "name or UUID").description(stops[action]);
     if (action === "shutdown" || action === "power-off")
       added.option("--may-vanish", "also stop a VM without a stored definition, which disappears when it stops");
+    if (action === "shutdown") added.option("--wait", "wait until the VM is off, for at most 5 minutes");
     added.action(async (wanted: string, _: unknown, command: Command) => {
       await stop(action, wanted, command.optsWithGlobals<StopOptions>());
     });
@@ -80,7 +83,22 @@ async function stop(action: keyof typeof stops, wanted: string, { mayVanish, ...
   await withClient(options, { acts: true }, async (opened) => {
     const params = { id: await idOf(opened, wanted) };
     const body = { action, mayVanish };
-    printResult(await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("power") }), options);
+    const result = await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("power") });
+    printResult(options.wait === true ? await whenOff(opened, result) : result, options);
+  });
+}
+
+const shutdownWait = { pollMs: 1_000, polls: 300 } as const;
+
+async function whenOff(opened: Access, asked: VmPowerResult): Promise<VmPowerResult> {
+  const runs = async (): Promise<boolean> =>
+    (await freshSnapshot(opened)).vms.some(({ id, power }) => id === asked.vm && power !== "shutoff");
+  for (let poll = 0; poll < shutdownWait.polls; poll += 1) {
+    if (!(await runs())) return { ...asked, power: "shutoff" };
+    await setTimeout(shutdownWait.pollMs);
+  }
+  throw new TrunklineError("vm.running", `the guest of ${asked.name} has not shut down within 5 min`, {
+    hint: `Look at its console, or end it with: ${commandLine`trunkline vm power-off ${asked.name}`}`,
   });
 }
 

@@ -1,12 +1,4 @@
-import {
-  TrunklineError,
-  commandLine,
-  isInStandby,
-  storageLockOf,
-  unknownsText,
-  vmsNamed,
-  withoutMigrationCopies,
-} from "@trunkline/model";
+import { TrunklineError, commandLine, isInStandby, storageLockOf, unknownsText, vmsNamed } from "@trunkline/model";
 import type {
   FirstPlace,
   HostName,
@@ -38,6 +30,7 @@ import { objectAlarms, withAlarms } from "../../access/object-alarms.ts";
 import { titledVerdict } from "../../output/verdict-text.ts";
 import { peersText } from "../../output/traffic-text.ts";
 import { paragraphs } from "../../output/lines.ts";
+import { currentState } from "../../access/current-state.ts";
 
 export function addVmCommands(program: Command): void {
   const vm = program.command("vm").description("virtual machines: list, migrate, start, stop");
@@ -168,14 +161,19 @@ async function targets(wanted: string, options: TargetOptions): Promise<void> {
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { vms, hosts, takenAt, isEmbedded, alarms } = await withClient(options, { acts: false }, async (access) => {
-    const snapshot = await freshSnapshot(access);
-    return {
-      ...snapshot,
-      isEmbedded: access.isEmbedded,
-      alarms: options.json === true ? null : await objectAlarms(access, snapshot.vms),
-    };
-  });
+  const { vms, hosts, takenAt, isEmbedded, alarms, listed } = await withClient(
+    options,
+    { acts: false },
+    async (access) => {
+      const { snapshot, vms: current } = await currentState(access);
+      return {
+        ...snapshot,
+        listed: current,
+        isEmbedded: access.isEmbedded,
+        alarms: options.json === true ? null : await objectAlarms(access, snapshot.vms),
+      };
+    },
+  );
   const neverRead = new Set(hosts.filter(({ figures }) => figures === null).map(({ name }) => name));
   const silent = hosts.flatMap(({ name, reach }) =>
     reach.kind === "unreachable" ? [{ host: name, why: reach.why, since: reach.since }] : [],
@@ -184,12 +182,7 @@ async function list(options: GlobalOptions): Promise<void> {
     printJson({ takenAt, vms, silent, containers: containersOf(hosts) });
     return;
   }
-  printText(
-    withAlarms(
-      paragraphs([vmListText(withoutMigrationCopies(vms), takenAt, options), ...containerTable(hosts)]),
-      alarms,
-    ),
-  );
+  printText(withAlarms(paragraphs([vmListText(listed, takenAt, options), ...containerTable(hosts)]), alarms));
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent) {
     if (hosts.some((one) => one.name === host && isInStandby(one))) {
@@ -203,24 +196,34 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function show(wanted: string, options: GlobalOptions): Promise<void> {
-  const { found, alarms, slowdowns, traffic, ...facts } = await withClient(options, { acts: false }, async (access) => {
-    const copies = vmsNamed((await freshSnapshot(access)).vms, wanted);
-    const [details, placement, own, causes, peers] = await Promise.all([
-      detailsOf(access, copies[0]),
-      lastPlacement(access, copies[0]),
-      objectAlarms(access, copies),
-      slowdownsOf(access, copies[0]),
-      trafficOf(access, copies[0]),
-    ]);
-    return { found: copies, details, placement, alarms: own, slowdowns: causes, traffic: peers };
-  });
+  const { found, shown, alarms, slowdowns, traffic, ...facts } = await withClient(
+    options,
+    { acts: false },
+    async (access) => {
+      const all = vmsNamed((await freshSnapshot(access)).vms, wanted);
+      const entries = await Promise.all(
+        [...new Set(all.map(({ id }) => id))].map(
+          async (id) => await access.client.call("vms.show", { params: { id } }, { signal: requestTimeout() }),
+        ),
+      );
+      const copies = entries.flatMap(({ vm, strayCopies }) => [vm, ...strayCopies]);
+      const [details, placement, own, causes, peers] = await Promise.all([
+        detailsOf(access, copies[0]),
+        lastPlacement(access, copies[0]),
+        objectAlarms(access, copies),
+        slowdownsOf(access, copies[0]),
+        trafficOf(access, copies[0]),
+      ]);
+      return { found: all, shown: copies, details, placement, alarms: own, slowdowns: causes, traffic: peers };
+    },
+  );
   if (found.length === 0) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
   if (options.json === true) {
     const disks = facts.details?.disks.map((disk) => ({ target: disk.target, ...storageLockOf(disk) })) ?? null;
-    printJson({ vm: found[0], copies: found, disks, placement: facts.placement, alarms, slowdowns, traffic });
+    printJson({ vm: shown[0], copies: found, disks, placement: facts.placement, alarms, slowdowns, traffic });
     return;
   }
-  const texts = found.map((vm, at) =>
+  const texts = shown.map((vm, at) =>
     vmText(vm, at === 0 ? facts : { details: null, placement: null }, options.verbose),
   );
   const parts = [...texts, slowdowns?.map(titledVerdict), traffic && peersText(traffic, options.verbose)];

@@ -69,6 +69,9 @@ interface FeaturePanelProps {
 
 function FeaturePanel({ feature, link, children }: FeaturePanelProps) {
   const { level, why, choose, dialog } = useLevel(feature);
+  const isPaused = useAnswer("automation.show", {}, { everyMs: limits.slowRefreshMs }).data?.paused === true;
+  const values = feature.levels.map(({ value }) => value);
+  const acts = level !== undefined && values.indexOf(level.value) > values.indexOf(feature.offLevel);
   const change =
     why === undefined ? (
       <Button
@@ -87,6 +90,7 @@ function FeaturePanel({ feature, link, children }: FeaturePanelProps) {
       {level !== undefined && (
         <p className="tl-features__level">
           <strong>{level.label}.</strong> {level.effect}
+          {isPaused && acts && <strong> Not while automation is paused.</strong>}
         </p>
       )}
       {children}
@@ -139,10 +143,7 @@ function PowerFacts() {
       {({ plan: { before, actions }, hosts }) => (
         <Facts
           rows={[
-            [
-              "Hosts",
-              `${before.awakeHosts} available, ${hosts.filter(({ phase }) => phase === "asleep").length} in standby`,
-            ],
+            ["Hosts", `${before.awakeHosts} on, ${hosts.filter(({ phase }) => phase === "asleep").length} in standby`],
             ["Recommendations", actions.length === 0 ? "None" : plural(actions.length, "host")],
           ]}
         />

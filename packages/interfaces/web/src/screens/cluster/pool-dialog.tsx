@@ -1,11 +1,10 @@
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import { commandLine } from "@trunkline/model";
-import type { CommandOptions, ResourceClaim, ResourceClaims, ResourcePool, TrunklineError } from "@trunkline/model";
+import type { CommandOptions, ResourceClaim, ResourceClaims, ResourcePool } from "@trunkline/model";
 import { settingIn, useSettings } from "../../cluster/use-setting.ts";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { VmPicker } from "../../controls/name-picker.tsx";
 import { NameField, isPlainName } from "../../controls/name-field.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -27,35 +26,29 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
   const [vms, setVms] = useState<readonly string[]>(before);
   const isEnforced = settingIn(useSettings().data?.items, "pools.enforceCpu")?.value === true;
   const set = useAct("pools.set");
-  const assign = useAct("pools.assign");
-  const release = useAct("pools.release");
-  const [error, setError] = useState<TrunklineError | null>(null);
   const added = vms.filter((vm) => !before.includes(vm));
   const claims = { cpu: claimOf(cpu), memory: pool?.memory ?? usual };
-  const save = async (): Promise<void> => {
-    const params = { name };
-    try {
-      const body = { parent: parent === "" ? null : parent, isExpandable: pool?.isExpandable ?? true, ...claims };
-      await set.mutateAsync({ params, body });
-      if (added.length > 0) await assign.mutateAsync({ params, body: { vms: added, cpu: usual, memory: usual } });
-      for (const vm of before) if (!vms.includes(vm)) await release.mutateAsync({ params: { name, vm } });
-      close();
-    } catch (problem) {
-      setError(problem as TrunklineError);
-    }
+  const save = (): void => {
+    const settings = { parent: parent === "" ? null : parent, isExpandable: pool?.isExpandable ?? true, ...claims };
+    set.mutate(
+      { params: { name }, body: { ...settings, vms: [...vms], isNew: pool === undefined } },
+      { onSuccess: close },
+    );
   };
   return (
     <Dialog
       title={pool === undefined ? "Add resource pool" : `Edit resource pool ${pool.name}`}
       label="Save"
       isWide
+      isForm
       needs="operator"
       isDisabled={!isPlainName(name)}
-      isPending={set.isPending || assign.isPending || release.isPending}
-      onAct={() => void save()}
+      isPending={set.isPending}
+      error={set.error}
+      labels={{ reservation: "CPU reservation", limit: "CPU limit", vms: "VMs" }}
+      onAct={save}
       close={close}
     >
-      <ErrorAlert error={error} />
       <div className="tl-pool-form">
         <NameField id="pool-name" label="Name" name={name} change={setName} isDisabled={pool !== undefined} />
         <FormGroup label="Parent" fieldId="pool-parent">

@@ -175,7 +175,6 @@ function Share({ claim: { shares, reservation, limit }, use: { demand }, amount 
 
 function Actions({ name, edit }: { readonly name: string; readonly edit: (name: string) => void }) {
   const remove = useAct("pools.remove");
-  const notify = useNotices();
   return (
     <>
       <ActButton needs="operator" variant="link" onAct={() => edit(name)}>
@@ -186,13 +185,7 @@ function Actions({ name, edit }: { readonly name: string; readonly edit: (name: 
         label="Remove"
         question={`Remove resource pool ${name}?`}
         what="Its VMs keep running, without reservations and limits."
-        isPending={remove.isPending}
-        onAct={() =>
-          remove.mutate(
-            { params: { name } },
-            { onError: (error) => notify(refusalNotice(`Could not remove resource pool ${name}`, error)) },
-          )
-        }
+        act={async () => await remove.mutateAsync({ params: { name } })}
       />
     </>
   );

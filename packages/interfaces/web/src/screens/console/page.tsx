@@ -24,7 +24,7 @@ const kindTexts = { vnc: "Screen", serial: "Serial port" } as const;
 export function Page() {
   const id = useVmParam();
   const vm = useAnswer("vms.show", { params: { id } });
-  const copy = vm.data?.copies.find(({ power }) => power === "running") ?? vm.data?.copies[0];
+  const copy = vm.data?.vm;
   const may = useMay("operator");
   return (
     <>
@@ -35,14 +35,14 @@ export function Page() {
         {copy !== undefined && <VmActions vm={copy} isConsole />}
       </ScreenHead>
       <AnswerView answer={vm} name="VM">
-        {({ copies }) =>
+        {({ vm: { power } }) =>
           !may ? (
             <StateView
               kind="forbidden"
               title="Consoles require the operator role"
               what="Ask an administrator for this role."
             />
-          ) : copies.every(({ power }) => power === "shutoff") ? (
+          ) : power === "shutoff" ? (
             <StateView kind="empty" title="The VM is powered off" what="Start the VM to use its console." />
           ) : (
             <ConsoleOf vm={id} />

@@ -14,48 +14,47 @@ import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { useSpan } from "./time-filter.tsx";
+import { asInForm } from "../../cluster/setting-fields.ts";
 
 type Entry = AnswerOf<"audit.list">["items"][number];
 
 export function AuditTable() {
   const address = useAddress();
-  const words = (address.get("find") ?? "").toLowerCase();
-  const span = useSpan();
+  const words = address.get("find")?.trim() || undefined;
+  const filter = { ...useSpan(), words };
   const { call } = useService();
-  const entries = useAnswer("audit.list", { query: { ...span, cursor: address.get("cursor") } });
-  const matches = (entry: Entry): boolean => {
-    const { actor, action, subject, vms = [], changes = [] } = entry;
-    const texts = [actor, action, titleOf(entry), subject, ...vms.map(({ name }) => name), ...changes.map(changeText)];
-    return texts.join(" ").toLowerCase().includes(words);
-  };
+  const entries = useAnswer("audit.list", { query: { ...filter, cursor: address.get("cursor") } });
   return (
     <AnswerView answer={entries} name="audit log">
-      {({ items, nextCursor }) => {
-        const rows = items.filter(matches);
-        return (
-          <>
-            {rows.length > 0 ? (
-              <DataTable
-                caption="Audit log"
-                exportAs="audit"
-                allRows={async () =>
-                  (await allPages(async (page) => await call("audit.list", { query: { ...span, ...page } }))).filter(
-                    matches,
-                  )
-                }
-                columns={columns}
-                rows={rows}
-                keyOf={({ sequence }) => String(sequence)}
-              />
-            ) : items.length > 0 ? (
-              <StateView kind="no-results" title="No results" what="No entry on this page matches." />
-            ) : (
-              <StateView kind="all-good" title="No entries" />
-            )}
-            <NextPage nextCursor={nextCursor} />
-          </>
-        );
-      }}
+      {({ items: rows, nextCursor }) => (
+        <>
+          {rows.length > 0 ? (
+            <DataTable
+              caption="Audit log"
+              exportAs="audit"
+              allRows={async () =>
+                await allPages(async (page) => await call("audit.list", { query: { ...filter, ...page } }))
+              }
+              columns={columns}
+              rows={rows}
+              keyOf={({ sequence }) => String(sequence)}
+            />
+          ) : words !== undefined ? (
+            <StateView
+              kind="no-results"
+              title="No results"
+              what={
+                nextCursor === null
+                  ? "No entry matches."
+                  : "None of the latest entries match. Older entries are on the next page."
+              }
+            />
+          ) : (
+            <StateView kind="all-good" title="No entries" />
+          )}
+          <NextPage nextCursor={nextCursor} />
+        </>
+      )}
     </AnswerView>
   );
 }
@@ -64,7 +63,7 @@ const titleOf = (entry: Entry): string => actionTitle(entry.action, auditTarget(
 
 const columns: readonly Column<Entry>[] = [
   { title: "Time", cell: ({ at }) => <LogTime at={at} /> },
-  { title: "User", cell: ({ actor, role }) => `${actor} (${role})` },
+  { title: "User", cell: ({ actor, role }) => <span className="tl-audit-text">{`${actor} (${role})`}</span> },
   { title: "Action", cell: (entry) => <span title={entry.action}>{titleOf(entry)}</span> },
   { title: "Target", cell: (entry) => <Subject of={entry} /> },
   { title: "Old and new values", cell: (entry) => <Changes of={entry} /> },
@@ -82,9 +81,9 @@ const columns: readonly Column<Entry>[] = [
 function Changes({ of: { changes = [] } }: { readonly of: Entry }) {
   if (changes.length === 0) return null;
   return (
-    <ul className="tl-changes">
+    <ul className="tl-changes tl-audit-text">
       {changes.map((change) => (
-        <li key={change.what}>{changeText(change)}</li>
+        <li key={change.what}>{changeText(asInForm(change))}</li>
       ))}
     </ul>
   );
@@ -92,7 +91,7 @@ function Changes({ of: { changes = [] } }: { readonly of: Entry }) {
 
 /** Names of VMs can change, so the UUID is the tooltip. */
 const Subject = ({ of }: { readonly of: Entry }) => (
-  <span className="tl-among-words">
+  <span className="tl-among-words tl-audit-text">
     {subjectParts({ ...of, subject: auditTarget(of).target }).map((part, at) =>
       typeof part === "string" ? (
         `${of.action === "moves.create" && at > 0 ? " to" : ""}${part}`

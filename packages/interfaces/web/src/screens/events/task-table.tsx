@@ -31,7 +31,7 @@ const shown = {
 export function TaskTable() {
   const address = useAddress();
   const show = address.get("show") ?? "";
-  const query = {
+  const exact = {
     ...(show in shown ? shown[show as keyof typeof shown] : {}),
     ...useSpan(),
     cursor: address.get("cursor"),
@@ -39,6 +39,11 @@ export function TaskTable() {
     about: address.get("about"),
     by: address.get("by"),
   };
+  const whole = useAnswer("tasks.list", { query: exact });
+  // A link to "ada" must not show "adam", so parts of names count only if no whole name matches.
+  const hasName = exact.about !== undefined || exact.by !== undefined;
+  const isPart = hasName && whole.data?.items.length === 0 && !whole.isPlaceholderData;
+  const query = isPart ? { ...exact, names: "parts" as const } : exact;
   const tasks = useAnswer("tasks.list", { query });
   const { call } = useService();
   const isFiltered = filters.some((name) => address.get(name) !== undefined);

@@ -27,17 +27,20 @@ export function useSpan(): Span {
   const address = useAddress();
   const nowMs = Math.floor(useNow() / minuteMs) * minuteMs;
   const time = address.get("time");
-  if (time === own) return { since: isoOf(address.get("from")), until: isoOf(address.get("to")) };
+  if (time === own) return { since: isoOf(address.get("from")), until: isoOf(address.get("to"), minuteMs) };
   const range = timeRanges.find((each) => each === time);
   if (range === undefined) return { since: undefined, until: undefined };
   const { since, until } = periodOf(range, new Date(nowMs));
   return { since: since.toISOString(), until: until?.toISOString() };
 }
 
-/** @param local value of a `datetime-local` field, which the address may contain in any form. */
-function isoOf(local: string | undefined): string | undefined {
+/**
+ * @param local value of a `datetime-local` field, which the address may contain in any form.
+ * @param laterMs the end of a period includes its last minute.
+ */
+function isoOf(local: string | undefined, laterMs = 0): string | undefined {
   const ms = local === undefined ? Number.NaN : new Date(local).getTime();
-  return Number.isNaN(ms) ? undefined : new Date(ms).toISOString();
+  return Number.isNaN(ms) ? undefined : new Date(ms + laterMs).toISOString();
 }
 
 export function TimeFilter() {

@@ -1,5 +1,4 @@
 /** Sets the site of a device or the capacity of a link. Both are entries in a list of the settings. */
-import { Alert } from "@patternfly/react-core";
 import { useState } from "react";
 import { withEntries } from "@trunkline/fabric";
 import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
@@ -52,6 +51,7 @@ export function EntryButton({ kind, name, keys }: EntryButtonProps) {
           needs="admin"
           isForm
           isPending={change.isPending}
+          error={change.error}
           onAct={() => save(draft.trim())}
           close={close}
         >
@@ -61,7 +61,6 @@ export function EntryButton({ kind, name, keys }: EntryButtonProps) {
             change={setDraft}
             help={`${help} An empty field removes the setting.`}
           />
-          {change.error !== null && <Alert component="p" isInline variant="danger" title={change.error.message} />}
         </Dialog>
       )}
     </>

@@ -5,7 +5,6 @@ import { useState } from "react";
 import type { InputOf } from "@trunkline/api";
 import type { Certificate, CheckResult, HostName, TrunklineError } from "@trunkline/model";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { ChoiceField, FieldRow, TextField } from "../../controls/text-field.tsx";
 import { useService } from "../../data/service.ts";
 import { useAct } from "../../data/use-act.ts";
@@ -50,7 +49,10 @@ export function AddPowerControl({ host, found = "", onAdded, onClose }: AddPower
       ? "Confirm the fingerprint"
       : undefined;
   const save = (control: Control): void =>
-    add.mutate({ params: { name: host }, body: { control } }, { onSuccess: ({ checks }) => onAdded(checks) });
+    add.mutate(
+      { params: { name: host }, body: { control, isNew: true } },
+      { onSuccess: ({ checks }) => onAdded(checks) },
+    );
   const submit = (): void => {
     if (why !== undefined) return;
     add.reset();
@@ -74,6 +76,7 @@ export function AddPowerControl({ host, found = "", onAdded, onClose }: AddPower
       needs="admin"
       isPending={add.isPending || read.isPending}
       why={why}
+      error={(isRead ? read.error : null) ?? add.error}
       onAct={submit}
       close={onClose}
     >
@@ -114,7 +117,6 @@ export function AddPowerControl({ host, found = "", onAdded, onClose }: AddPower
           onChange={(_, isChecked) => setConfirmed(isChecked ? unsigned : undefined)}
         />
       )}
-      <ErrorAlert error={(isRead ? read.error : null) ?? add.error} />
     </Dialog>
   );
 }

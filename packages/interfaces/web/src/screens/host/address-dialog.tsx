@@ -3,7 +3,6 @@ import { commandLine } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { TextField } from "../../controls/text-field.tsx";
 import { useAct } from "../../data/use-act.ts";
 
@@ -23,10 +22,10 @@ export function AddressDialog({ host, proposed, close }: AddressDialogProps) {
       needs="operator"
       isForm
       isPending={set.isPending}
+      error={set.error}
       onAct={() => set.mutate({ params: { name: host }, body: { address } }, { onSuccess: close })}
       close={close}
     >
-      <ErrorAlert error={set.error} />
       <TextField
         label="IP address"
         value={address}

@@ -5,7 +5,6 @@ import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ChoiceField, FieldRow, TextField } from "../../controls/text-field.tsx";
@@ -40,8 +39,7 @@ function NameList({ names }: { readonly names: RememberedNames }) {
       label="Remove"
       question={`Remove the name ${own} from ${host}?`}
       what={`Migrations and failover then no longer translate between ${common} and ${own}.`}
-      isPending={remove.isPending}
-      onAct={() => remove.mutate({ params: { name: host }, body: { [kind]: [{ common, own: null }] } })}
+      act={async () => await remove.mutateAsync({ params: { name: host }, body: { [kind]: [{ common, own: null }] } })}
     />
   );
   const rows = kinds.flatMap(([kind, label]) =>
@@ -58,7 +56,6 @@ function NameList({ names }: { readonly names: RememberedNames }) {
   return (
     <>
       {rows.length === 0 ? <p>None. VMs keep the names of their networks and folders here.</p> : <Facts rows={rows} />}
-      <ErrorAlert error={remove.error} />
       {isDeclared ? (
         <p className="tl-subtle">The inventory file sets the names of this host.</p>
       ) : (
@@ -68,17 +65,20 @@ function NameList({ names }: { readonly names: RememberedNames }) {
           </ActButton>
         </div>
       )}
-      {isAdding && <AddName host={host} close={() => setAdding(false)} />}
+      {isAdding && <AddName names={names} close={() => setAdding(false)} />}
     </>
   );
 }
 
-function AddName({ host, close }: { readonly host: HostName; readonly close: () => void }) {
+function AddName({ names, close }: { readonly names: RememberedNames; readonly close: () => void }) {
+  const { host } = names;
   const [kind, setKind] = useState<keyof HostNames>("networks");
   const [common, setCommon] = useState("");
   const [own, setOwn] = useState("");
   const add = useAct("hosts.set-names");
   const isComplete = common !== "" && own !== "";
+  const isTaken = Object.hasOwn(names[kind] ?? {}, common);
+  const whyTaken = isTaken ? `${common} already has a name on ${host}. Remove that first.` : undefined;
   const submit = (): void => {
     if (isComplete) add.mutate({ params: { name: host }, body: { [kind]: [{ common, own }] } }, { onSuccess: close });
   };
@@ -94,7 +94,8 @@ function AddName({ host, close }: { readonly host: HostName; readonly close: () 
       isForm
       needs="operator"
       isPending={add.isPending}
-      why={isComplete ? undefined : "Enter both names"}
+      why={isComplete ? whyTaken : "Enter both names"}
+      error={add.error}
       onAct={submit}
       close={close}
     >
@@ -103,7 +104,6 @@ function AddName({ host, close }: { readonly host: HostName; readonly close: () 
         <TextField label="On the other hosts" help={help} value={common} change={setCommon} />
         <TextField label={`On ${host}`} value={own} change={setOwn} />
       </FieldRow>
-      <ErrorAlert error={add.error} />
       <CodeLine
         text={commandLine`trunkline host set ${host} ${{ [kind === "networks" ? "--network" : "--storage"]: pair }}`}
       />

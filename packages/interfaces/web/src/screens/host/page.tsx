@@ -42,6 +42,7 @@ import { Storage } from "./storage.tsx";
 import "./host.css";
 import { powerTexts } from "../../show/power-text.ts";
 import { OwnNames } from "./own-names.tsx";
+import { CurrentTask } from "../../tasks/current-task.tsx";
 
 const shownVms = 50;
 
@@ -49,7 +50,7 @@ export function Page() {
   const name = hostName(useParams()["name"] ?? "");
   const host = useAnswer("hosts.show", { params: { name } });
   const vms = useAnswer("vms.list", {
-    query: { host: name, limit: shownVms, sort: "cpuUsedRatio", order: "descending" },
+    query: { host: name, migrating: "once", limit: shownVms, sort: "cpuUsedRatio", order: "descending" },
   });
   const address = useAddress();
   const span = spanOf(address);
@@ -83,6 +84,7 @@ export function Page() {
       {proposed !== undefined && (
         <AddressDialog host={name} proposed={proposed} close={() => address.set({ address: undefined })} />
       )}
+      <CurrentTask task={host.data?.activity.task ?? null} />
       <ObjectAlarms of={name} />
       {maintenance.data !== undefined && <VmReturn status={maintenance.data} />}
       <AnswerView answer={host} name={`host ${name}`}>
@@ -125,15 +127,9 @@ export function Page() {
                 {({ items }) =>
                   items.length === 0 ? (
                     <StateView
-                      kind="all-good"
+                      kind={observed.activity.powerOff.isSafe ? "all-good" : "empty"}
                       title="No VMs"
-                      what={
-                        manager !== undefined
-                          ? "The manager may start VMs or containers here."
-                          : observed.maintenance === "in"
-                            ? "You can service the host or power it off."
-                            : "VMs may arrive here. Enter maintenance mode before you service the host."
-                      }
+                      what={observed.activity.powerOff.advice}
                     />
                   ) : (
                     <VmTable vms={items} />

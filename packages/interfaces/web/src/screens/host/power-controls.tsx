@@ -56,10 +56,9 @@ function Controls({ own, found }: { readonly own: HostPowerControls; readonly fo
       label="Remove"
       question={`Remove ${methodNames[method]} from ${host}?`}
       what="Trunkline deletes the login. Without a power control, the host cannot enter standby, and failover cannot turn it off."
-      isPending={remove.isPending}
-      onAct={() => {
+      act={async () => {
         setChecks(undefined);
-        remove.mutate({ params: { name: host, method } });
+        await remove.mutateAsync({ params: { name: host, method } });
       }}
     />
   );
@@ -79,7 +78,7 @@ function Controls({ own, found }: { readonly own: HostPowerControls; readonly fo
       )}
       {isDeclared && <p className="tl-subtle">The inventory file sets the power controls of this host.</p>}
       {checks !== undefined && <CheckList checks={checks} />}
-      <ErrorAlert error={test.error ?? remove.error} />
+      <ErrorAlert error={test.error} />
       <div className="tl-host__buttons">
         {controls.length > 0 && (
           <ActButton needs="operator" variant="secondary" isPending={test.isPending} onAct={() => test.mutate()}>

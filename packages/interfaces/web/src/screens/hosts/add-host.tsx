@@ -4,7 +4,6 @@ import { useNavigate } from "react-router";
 import type { InputOf } from "@trunkline/api";
 import { commandLine, hostName } from "@trunkline/model";
 import type { HostLogin, HostObservation } from "@trunkline/model";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
 import { FieldRow, TextField } from "../../controls/text-field.tsx";
@@ -46,6 +45,8 @@ export function AddHost({ onClose }: { readonly onClose: () => void }) {
       needs="operator"
       isPending={add.isPending || login.isPending}
       why={typed.address === "" ? "Enter the host" : login.isBlocked ? "Confirm the fingerprint" : undefined}
+      error={login.error ?? add.error}
+      labels={{ uri: "Address", address: "Migration address", memoryMiB: "Memory" }}
       onAct={submit}
       close={onClose}
     >
@@ -61,7 +62,6 @@ export function AddHost({ onClose }: { readonly onClose: () => void }) {
         <TextField label="Migration address (optional)" placeholder="Chosen automatically" {...field("migration")} />
       </FieldRow>
       <SshSteps login={login} what="host" />
-      <ErrorAlert error={login.error ?? add.error} />
       {login.open === undefined && <CodeLine text={commandOf(typed)} />}
     </Dialog>
   );

@@ -1,24 +1,20 @@
-/** Actions for several hosts. Each host has its own request, so that one failure does not affect the others. */
+/** Actions for several hosts. Standby and wake-up have one request for each host. */
 import { useState } from "react";
 import { TrunklineError, commandLine } from "@trunkline/model";
-import type { HostName, HostObservation } from "@trunkline/model";
+import type { HostEntry, HostName, Refusal } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { useNotices } from "../../notices/notices.tsx";
 import { plural } from "../../show/units.ts";
+import { isOffered, whyRefused } from "../../show/refusal.ts";
+import { MaintenanceDialog } from "./maintenance-dialog.tsx";
 
 const actions = {
-  maintenance: {
-    title: "Enter maintenance mode",
-    description:
-      "All VMs are migrated to other hosts. The hosts accept no VMs until they exit maintenance mode. Afterwards, their pages offer to migrate the VMs back.",
-    command: ["maintenance", "enter"],
-  },
+  maintenance: { title: "Enter maintenance mode" },
   standby: {
     title: "Enter standby",
     description: "Each host is evacuated and powered off if the other hosts have enough capacity.",
@@ -34,57 +30,66 @@ const actions = {
 type Action = keyof typeof actions;
 
 export interface HostActionsProps {
-  readonly hosts: readonly HostObservation[];
+  readonly hosts: readonly HostEntry[];
   readonly onDone: () => void;
 }
 
 export function HostActions({ hosts: chosen, onDone }: HostActionsProps) {
   const [action, setAction] = useState<Action>();
-  const hosts = chosen.map(({ name }) => name);
-  const isPossible = (each: Action): boolean =>
-    chosen.some(({ manager }) => manager === undefined || (each === "maintenance" && manager.allows.length > 0));
+  const refusalsOf = (each: Action): readonly (Refusal | null)[] =>
+    chosen.map(({ activity }) => activity.actions[each === "maintenance" ? "enter-maintenance" : each]);
+  const whyNone = (each: Action): string | undefined =>
+    refusalsOf(each).includes(null) ? undefined : refusalsOf(each).map(whyRefused).join(". ");
+  const hosts =
+    action === undefined ? [] : chosen.filter((_, at) => refusalsOf(action)[at] === null).map(({ name }) => name);
+  const leftOut = action === undefined ? [] : refusalsOf(action).flatMap((refusal) => whyRefused(refusal) ?? []);
   return (
     <>
-      {(["maintenance", "standby", "wake"] as const).filter(isPossible).map((each) => (
-        <ActButton key={each} needs="operator" variant="secondary" onAct={() => setAction(each)}>
-          {actions[each].title}
-        </ActButton>
-      ))}
-      {action !== undefined && <Confirm {...{ action, hosts, onDone }} close={() => setAction(undefined)} />}
+      {(["maintenance", "standby", "wake"] as const)
+        .filter((each) => refusalsOf(each).some(isOffered))
+        .map((each) => (
+          <ActButton key={each} needs="operator" variant="secondary" why={whyNone(each)} onAct={() => setAction(each)}>
+            {actions[each].title}
+          </ActButton>
+        ))}
+      {action === "maintenance" && <MaintenanceDialog {...{ hosts, leftOut }} close={() => setAction(undefined)} />}
+      {action !== undefined && action !== "maintenance" && (
+        <Confirm {...{ action, hosts, leftOut, onDone }} close={() => setAction(undefined)} />
+      )}
     </>
   );
 }
 
 interface ConfirmProps {
-  readonly action: Action;
+  readonly action: Exclude<Action, "maintenance">;
   readonly hosts: readonly HostName[];
+  /** Why the other selected hosts are left out. */
+  readonly leftOut: readonly string[];
   readonly close: () => void;
   readonly onDone: () => void;
 }
 
-function Confirm({ action, hosts, close, onDone }: ConfirmProps) {
+function Confirm({ action, hosts, leftOut, close, onDone }: ConfirmProps) {
   const { title, description, command } = actions[action];
-  const maintenance = useAct("maintenance.change");
   const power = useAct("power.change");
   const notify = useNotices();
   const [isPending, setPending] = useState(false);
-  const begin = async (name: HostName): Promise<unknown> =>
-    action === "maintenance"
-      ? await maintenance.mutateAsync({ params: { name }, body: { action: "enter", moveStopped: true } })
-      : await power.mutateAsync({ params: { name }, body: { action } });
+  const [error, setError] = useState<TrunklineError | null>(null);
   const submit = async (): Promise<void> => {
     setPending(true);
-    const refused: string[] = [];
+    const refused: TrunklineError[] = [];
     for (const name of hosts)
-      await begin(name).catch((error: unknown) => {
-        if (!(error instanceof TrunklineError)) throw error;
-        refused.push(`${name}: ${error.message}`);
+      await power.mutateAsync({ params: { name }, body: { action } }).catch((cause: unknown) => {
+        if (!(cause instanceof TrunklineError)) throw cause;
+        refused.push(cause);
       });
+    setPending(false);
     const begun = hosts.length - refused.length;
+    if (begun === 0) return setError(refused[0] ?? null);
     notify({
-      variant: refused.length === 0 ? "success" : begun === 0 ? "danger" : "warning",
+      variant: refused.length === 0 ? "success" : "warning",
       title: `${title}: started for ${begun} of ${plural(hosts.length, "host")}`,
-      text: refused.join("; "),
+      text: refused.map(({ message }) => message).join("; "),
     });
     close();
     onDone();
@@ -97,6 +102,7 @@ function Confirm({ action, hosts, close, onDone }: ConfirmProps) {
       isWide
       needs="operator"
       isPending={isPending}
+      error={error}
       onAct={() => void submit()}
       close={close}
     >
@@ -105,15 +111,10 @@ function Confirm({ action, hosts, close, onDone }: ConfirmProps) {
           <li key={name}>
             {name}
             {action === "standby" && <StandbyRefusal host={name} />}
-            {action === "maintenance" && (
-              <>
-                {" "}
-                (<ScreenLink to={`/hosts/${encodeURIComponent(name)}/maintenance`}>show plan</ScreenLink>)
-              </>
-            )}
           </li>
         ))}
       </ul>
+      {leftOut.length > 0 && <p className="tl-subtle">Left out: {leftOut.join(". ")}.</p>}
       <CodeLine text={hosts.map((name) => commandLine`trunkline host ${command} ${name}`).join("\n")} />
     </Dialog>
   );

@@ -1,6 +1,6 @@
 import { useMemo, useState } from "react";
 import { versionText, memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "@trunkline/model";
-import type { HostObservation } from "@trunkline/model";
+import type { HostEntry, HostObservation } from "@trunkline/model";
 import { LoadBar } from "../../controls/load-bar.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -98,7 +98,7 @@ const byProblem = (one: HostObservation, other: HostObservation): number =>
 const problemRank = ({ reach, quarantine, maintenance }: HostObservation): number =>
   reach.kind === "unreachable" ? 3 : quarantine !== undefined ? 2 : maintenance === "no" ? 0 : 1;
 
-const columns: readonly Column<HostObservation>[] = [
+const columns: readonly Column<HostEntry>[] = [
   { title: "Name", cell: (host) => <ScreenLink to={pageOf(host)}>{host.name}</ScreenLink> },
   {
     title: "State",

@@ -5,7 +5,6 @@ import type { EvacuatedVm, HostName, MoveId } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
-import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { limits } from "../../limits.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { useCancelMigration } from "../../moves/cancel-migration.tsx";
@@ -14,6 +13,7 @@ import { percent, plural, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { StayReason } from "./stay-reason.tsx";
+import { copiedRatio } from "@trunkline/model";
 
 type Move = AnswerOf<"moves.show">;
 type Moves = ReadonlyMap<MoveId, Move>;
@@ -86,7 +86,9 @@ function VmState({ entry, move }: { readonly entry: EvacuatedVm; readonly move: 
   const isCopying = move?.state.phase === "copying" && progress !== null;
   const text =
     entry.state !== "moving" || move === undefined
-      ? stateTexts[entry.state]
+      ? entry.state === "stuck" && entry.skippedBy !== undefined
+        ? "Skipped"
+        : stateTexts[entry.state]
       : `${phaseTexts[move.state.phase]}${isCopying ? ` ${percent(copiedRatio(progress))}` : ""}`;
   return entry.move === null ? text : <ScreenLink to={`/moves/${entry.move}`}>{text}</ScreenLink>;
 }

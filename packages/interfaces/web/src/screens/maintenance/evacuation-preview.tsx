@@ -1,5 +1,5 @@
 import { Alert } from "@patternfly/react-core";
-import type { EvacuationPlan, HostName, PlannedMove, StatusVerdict } from "@trunkline/model";
+import type { EvacuationPlan, HostName, PlannedMove } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { CheckList } from "../../controls/check-list.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -17,6 +17,7 @@ import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import { StayReason } from "./stay-reason.tsx";
 import { StayingGuests } from "./staying-guests.tsx";
+import { listText } from "@trunkline/model";
 
 interface EvacuationPreviewProps {
   readonly host: HostName;
@@ -42,19 +43,26 @@ export function EvacuationPreview({ host, revision }: EvacuationPreviewProps) {
   }
   return (
     <AnswerView answer={preview} name="evacuation plan">
-      {(answer) =>
-        answer.action === "preview" && (
-          <Stack>
-            <CapacityWarning host={host} verdict={answer.plan.failoverCapacity} />
-            <Plan plan={answer.plan} />
-          </Stack>
-        )
-      }
+      {(answer) => answer.action === "preview" && <EvacuationPlanView plan={answer.plan} />}
     </AnswerView>
   );
 }
 
-function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly verdict: StatusVerdict | undefined }) {
+export function EvacuationPlanView({ plan }: { readonly plan: EvacuationPlan }) {
+  const { waitsFor, waves } = plan;
+  return (
+    <Stack>
+      {waitsFor !== undefined && waves.length > 0 && (
+        <Alert component="p" isInline variant="warning" title={`No migration starts while ${waitsFor}`} />
+      )}
+      <CapacityWarning plan={plan} />
+      <Plan plan={plan} />
+    </Stack>
+  );
+}
+
+function CapacityWarning({ plan }: { readonly plan: EvacuationPlan }) {
+  const { host, hosts = [host], failoverCapacity: verdict } = plan;
   if (verdict === undefined || verdict.state === "good") return null;
   const isBad = verdict.state === "bad";
   const title = isBad ? "Too little memory for a failover" : "The memory for a failover was not checked";
@@ -63,7 +71,7 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
       component="p"
       isInline
       variant={isBad ? "warning" : "info"}
-      title={`${title} while ${host} is in maintenance`}
+      title={`${title} while ${listText(hosts)} ${hosts.length === 1 ? "is" : "are"} in maintenance`}
     >
       {sentence(verdict.summary)}.
     </Alert>
@@ -72,10 +80,12 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
 
 function Plan({ plan }: { readonly plan: EvacuationPlan }) {
   const { blocked, waves, stays, predictedMs, network, links, facts, unknowns } = plan;
-  const rows = waves.flatMap((moves, index) => moves.map((move) => ({ ...move, source: plan.host, wave: index + 1 })));
+  const rows = waves.flatMap((moves, index) =>
+    moves.map((move) => ({ ...move, source: move.source ?? plan.host, wave: index + 1 })),
+  );
   if (rows.length === 0 && blocked.length === 0)
     return plan.managerStep === undefined ? (
-      <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />
+      <StateView kind="all-good" title="No running VMs" what="Maintenance mode can begin immediately." />
     ) : (
       <StayingGuests stays={stays} managerStep={plan.managerStep} />
     );
@@ -99,7 +109,12 @@ function Plan({ plan }: { readonly plan: EvacuationPlan }) {
         </Panel>
       )}
       <Panel title={`${plural(rows.length, "VM")} will be migrated`} beside={`about ${duration(predictedMs)}`} isWide>
-        <DataTable caption="Planned migrations" columns={columns} rows={rows} keyOf={({ vm }) => vm} />
+        <DataTable
+          caption="Planned migrations"
+          columns={plan.hosts === undefined ? columns.toSpliced(2, 1) : columns}
+          rows={rows}
+          keyOf={({ vm }) => vm}
+        />
         {rows.length > 0 && (
           <p className="tl-subtle">The targets are chosen for the present load, and may still change.</p>
         )}
@@ -111,9 +126,10 @@ function Plan({ plan }: { readonly plan: EvacuationPlan }) {
   );
 }
 
-const columns: readonly Column<PlannedMove & { readonly wave: number }>[] = [
+const columns: readonly Column<PlannedMove & { readonly wave: number; readonly source: HostName }>[] = [
   { title: "Wave", isNumber: true, cell: ({ wave }) => wave },
   { title: "VM", cell: ({ vm, name }) => <ScreenLink to={`/vms/${vm}`}>{name}</ScreenLink> },
+  { title: "Source", cell: ({ source }) => source },
   { title: "Target", cell: ({ target }) => target },
   { title: "Duration", isNumber: true, cell: ({ predicted }) => duration(predicted.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ predicted }) => duration(predicted.downtimeMs) },

@@ -67,7 +67,7 @@ test("VMs are queued or show their progress, with the remaining time of the evac
     .getByRole("button", { name: /^Cancel migration/ })
     .click();
   await page.getByRole("dialog").getByRole("button", { name: "Skip VM" }).click();
-  await vms.getByRole("row", { name: /Blocked .* first-admin cancelled its migration/ }).waitFor(timeout);
+  await vms.getByRole("row", { name: /Skipped .* first-admin cancelled its migration/ }).waitFor(timeout);
   await page.goto("/moves");
   const queue = page.getByRole("table", { name: "Running and queued migrations" }).getByRole("row");
   await queue.last().getByText("Queued", { exact: true }).waitFor();

@@ -1,6 +1,6 @@
 import { useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { actorText, commandLine, hostName } from "@trunkline/model";
+import { actorText, commandLine, hostName, hostStateTexts } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
@@ -18,27 +18,35 @@ import { StateView } from "../../states/state-view.tsx";
 import { EvacuatedVms } from "./evacuated-vms.tsx";
 import { EvacuationPreview } from "./evacuation-preview.tsx";
 import { StayingGuests } from "./staying-guests.tsx";
+import type { HostActivity } from "@trunkline/model";
+import { HostState } from "../../controls/host-state.tsx";
+import { isOffered, whyRefused } from "../../show/refusal.ts";
+import { CurrentTask } from "../../tasks/current-task.tsx";
 
 type Status = AnswerOf<"maintenance.show">;
 
-function EvacuationStatus({ status, isManaged }: { readonly status: Status; readonly isManaged: boolean }) {
-  const { host, maintenance, evacuation, progress } = status;
-  if (evacuation === null) return null;
+function EvacuationStatus({ status, activity }: { readonly status: Status; readonly activity: HostActivity }) {
+  const { host, evacuation, progress } = status;
+  const { powerOff } = activity;
+  if (evacuation === null)
+    return <StateView kind="not-checked" title={`${host}: ${hostStateTexts[activity.state]}`} what={powerOff.advice} />;
   const { vms, requestedBy, state, containers } = evacuation;
   const { moved, all, staying } = evacuated(vms);
   const hasBar = state === "running" && progress !== null;
   return (
     <>
-      {maintenance === "in" && (
+      {state === "done" ? (
         <StateView
-          kind={containers === undefined ? "all-good" : "not-checked"}
-          title={`${host} is in maintenance mode`}
-          what={
-            isManaged
-              ? `${containers === undefined ? "" : `These containers still run here: ${containers.join(", ")}. `}Check the host in its manager before you service it.`
-              : "You can service it or power it off."
+          kind={powerOff.isSafe ? "all-good" : "not-checked"}
+          title={
+            activity.state === "maintenance"
+              ? `${host} is in maintenance mode`
+              : `${host}: ${hostStateTexts[activity.state]}`
           }
+          what={`${containers === undefined ? "" : `These containers still run here: ${containers.join(", ")}. `}${powerOff.advice}`}
         />
+      ) : (
+        <p>{powerOff.advice}</p>
       )}
       <StayingGuests stays={evacuation.stays} managerStep={evacuation.managerStep} />
       {hasBar && <PlanProgress name={`Evacuation of ${host}`} progress={progress} />}
@@ -64,7 +72,7 @@ const bodyOf = (action: "enter" | "exit") => (action === "enter" ? { action, mov
 export function Page() {
   const name = hostName(useParams()["name"] ?? "");
   const maintenance = useAnswer("maintenance.show", { params: { name } }, { everyMs: limits.migrationRefreshMs });
-  const manager = useAnswer("hosts.show", { params: { name } }).data?.manager;
+  const host = useAnswer("hosts.show", { params: { name } }, { everyMs: limits.migrationRefreshMs }).data;
   const change = useAct("maintenance.change");
   const notify = useNotices();
   const act = (action: "enter" | "exit") => (): void =>
@@ -80,40 +88,52 @@ export function Page() {
   const state = maintenance.data?.maintenance;
   const next = state === "no" ? "enter" : "exit";
   const evacuation = maintenance.data?.evacuation?.state;
+  const mayEnter = host?.activity.actions["enter-maintenance"] === null;
+  const exit = host?.activity.actions["exit-maintenance"];
+  // The page itself shows the evacuation and the return of the VMs.
+  const task = host?.activity.task;
+  const isShownBelow = task?.kind === "evacuation" || task?.kind === "batch";
   return (
     <>
-      <ScreenHead title={`${name} maintenance`}>
-        {evacuation === "stuck" && (
+      <ScreenHead title={`${name} maintenance`} beside={host !== undefined && <HostState host={host} />}>
+        {mayEnter && state !== "no" && (evacuation === "stuck" || host.activity.state === "maintenance") && (
           <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
-            Retry blocked VMs
+            {evacuation === "stuck" ? "Retry blocked VMs" : "Evacuate again"}
           </ActButton>
         )}
-        {state !== undefined && state !== "no" && (manager === undefined || evacuation !== undefined) && (
-          <ActButton needs="operator" variant="secondary" isPending={change.isPending} onAct={act("exit")}>
+        {exit !== undefined && isOffered(exit) && (
+          <ActButton
+            needs="operator"
+            variant="secondary"
+            why={whyRefused(exit)}
+            isPending={change.isPending}
+            onAct={act("exit")}
+          >
             {evacuation === "running" ? "Cancel evacuation" : "Exit maintenance mode"}
           </ActButton>
         )}
       </ScreenHead>
+      {task !== undefined && !isShownBelow && <CurrentTask task={task} />}
       <AnswerView answer={maintenance} name="maintenance state">
         {(status) => (
           <>
             <VmReturn status={status} />
-            {status.maintenance === "no" ? (
-              status.returning?.state !== "running" && (
-                <EvacuationPreview host={name} revision={status.returning?.id ?? ""} />
-              )
-            ) : (
-              <EvacuationStatus status={status} isManaged={manager !== undefined} />
-            )}
+            {status.maintenance === "no"
+              ? status.returning?.state !== "running" && (
+                  <EvacuationPreview host={name} revision={status.returning?.id ?? ""} />
+                )
+              : host !== undefined && <EvacuationStatus status={status} activity={host.activity} />}
           </>
         )}
       </AnswerView>
       <div className={state === "no" ? "tl-page-end" : "tl-prose"}>
-        <CodeLine
-          text={commandLine`trunkline host maintenance ${next} ${name}`}
-          curl={curlOf("maintenance.change", { params: { name }, body: bodyOf(next) })}
-        />
-        {state === "no" && manager?.allows.length !== 0 && (
+        {(next === "enter" || exit === null) && (
+          <CodeLine
+            text={commandLine`trunkline host maintenance ${next} ${name}`}
+            curl={curlOf("maintenance.change", { params: { name }, body: bodyOf(next) })}
+          />
+        )}
+        {state === "no" && mayEnter && (
           <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
             Enter maintenance mode
           </ActButton>

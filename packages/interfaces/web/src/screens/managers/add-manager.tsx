@@ -4,7 +4,6 @@ import { useState } from "react";
 import { managerProductNames } from "@trunkline/model";
 import type { ManagerTest } from "@trunkline/model";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { useNotices } from "../../notices/notices.tsx";
@@ -94,6 +93,8 @@ export function AddManager({ onAdded, onClose }: AddManagerProps) {
       needs="admin"
       isPending={add.isPending || identify.isFetching}
       isDisabled={url === "" || (identity !== undefined && !isTrusted)}
+      error={checkedUrl === url ? (identify.error ?? add.error) : null}
+      labels={Object.fromEntries(Object.entries(fields).map(([key, { label }]) => [key, label]))}
       onAct={submit}
       close={onClose}
     >
@@ -119,7 +120,6 @@ export function AddManager({ onAdded, onClose }: AddManagerProps) {
           onChange={(_, isChecked) => setMayMigrate(isChecked)}
         />
       )}
-      <ErrorAlert error={checkedUrl === url ? (identify.error ?? add.error) : null} />
     </Dialog>
   );
 }

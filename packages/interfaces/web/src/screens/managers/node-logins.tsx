@@ -4,7 +4,6 @@ import { useState } from "react";
 import type { ManagerStatus, NodeLoginStatus } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { Signed } from "../../moves/fact-tiles.tsx";
@@ -67,13 +66,13 @@ function UserDialog({
       isForm
       needs="admin"
       isPending={set.isPending}
+      error={set.error}
       onAct={() => set.mutate({ params: { name }, body: { user: user.trim() || null } }, { onSuccess: close })}
       close={close}
     >
       <FormGroup label="ssh user" fieldId="node-user">
         <TextInput id="node-user" value={user} placeholder="none" onChange={(_, value) => setUser(value)} />
       </FormGroup>
-      <ErrorAlert error={set.error} />
     </Dialog>
   );
 }
@@ -99,11 +98,11 @@ function FirstLogin({ manager, user, node: { host, address, fix }, close }: Firs
       needs="admin"
       isPending={login.isPending || set.isPending}
       isDisabled={login.isBlocked}
+      error={login.error ?? set.error}
       onAct={() => login.connect(verify)}
       close={close}
     >
       <SshSteps login={login} what="host" />
-      <ErrorAlert error={login.error ?? set.error} />
     </Dialog>
   );
 }

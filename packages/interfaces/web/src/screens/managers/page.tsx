@@ -90,13 +90,7 @@ function ManagerPanel({
           label="Remove"
           question={`Remove ${manager.name}?`}
           what="Trunkline deletes the login and stops reading the cluster. Its hosts and VMs are unchanged."
-          isPending={remove.isPending}
-          onAct={() =>
-            remove.mutate(
-              { params },
-              { onError: (error) => notify(refusalNotice(`Could not remove ${manager.name}`, error)) },
-            )
-          }
+          act={async () => await remove.mutateAsync({ params })}
         />
       </div>
     </Panel>

@@ -5,7 +5,7 @@ import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate } from "react-router";
 import { commandLine, isBlocked } from "@trunkline/model";
-import type { CheckResult, HostObservation, VmObservation } from "@trunkline/model";
+import type { CheckResult, HostObservation, VmEntry } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -32,12 +32,12 @@ import type { Options } from "../../moves/options.ts";
 import { TargetTable, usePreviewTo } from "../../moves/target-table.tsx";
 import { PreviewView } from "./preview-view.tsx";
 import { TargetNames, namesOf } from "./target-names.tsx";
+import { CurrentTask } from "../../tasks/current-task.tsx";
 
 /** Name and host of the VM are known before the hosts have answered. */
 export function MigrateOne({ vm }: { readonly vm: string }) {
   const shown = useAnswer("vms.show", { params: { id: vm } });
-  const copies = shown.data?.copies ?? [];
-  const observed = copies.find(({ power }) => power !== "shutoff") ?? copies[0];
+  const observed = shown.data?.vm;
   if (observed !== undefined) return <MigrationForm vm={vm} observed={observed} />;
   return (
     <>
@@ -51,7 +51,7 @@ export function MigrateOne({ vm }: { readonly vm: string }) {
 
 interface MigrationFormProps {
   readonly vm: string;
-  readonly observed: VmObservation;
+  readonly observed: VmEntry;
 }
 
 function MigrationForm({ vm, observed }: MigrationFormProps) {
@@ -82,7 +82,9 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const mayAct = useMay("operator") && !isReadOnly;
   const isOnTarget = target !== undefined && target === source;
   const obstacle = report.data === undefined || isOnTarget ? undefined : obstacleOf(report.data);
-  const isReady = target !== undefined && report.data !== undefined && obstacle === undefined && !isOnTarget && mayAct;
+  const { task, actions } = observed.activity;
+  const isPossible = obstacle === undefined && !isOnTarget && actions.migrate === null;
+  const isReady = target !== undefined && report.data !== undefined && isPossible && mayAct;
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
     // Focus the button only if no other control has the focus. A new page has the focus on its heading.
@@ -140,6 +142,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
         )}
         <CheckAgain />
       </ScreenHead>
+      {!isFrozen && <CurrentTask task={task} />}
       <div inert={isFrozen} data-frozen={isFrozen} className="tl-migrate__form">
         <Stack>
           <TargetChoice

@@ -1,8 +1,8 @@
 /** Migrates one or more VMs: /migrate?vm=NAME&vm=NAME, or those selected in the list of VMs: /migrate?vms=selected. */
 import { useMemo } from "react";
 import { useSearchParams } from "react-router";
-import { SearchInput } from "@patternfly/react-core";
-import type { VmObservation } from "@trunkline/model";
+import { Alert, SearchInput } from "@patternfly/react-core";
+import type { VmEntry, VmObservation } from "@trunkline/model";
 import { PowerLabel } from "../../controls/power-label.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { MigrateMany } from "./migrate-many.tsx";
@@ -21,7 +21,7 @@ import type { Column } from "../../table/data-table.tsx";
 
 function ChooseVm() {
   const { text: name, type } = useTyped(useAddress(), "name");
-  const vms = useAnswer("vms.list", { query: name === "" ? {} : { name } });
+  const vms = useAnswer("vms.list", { query: { migrating: "once", ...(name !== "" && { name }) } });
   return (
     <>
       <SearchInput
@@ -56,7 +56,7 @@ function ChooseVm() {
 
 const pageOf = ({ name }: VmObservation): string => `/migrate?vm=${encodeURIComponent(name)}`;
 
-const columns: readonly Column<VmObservation>[] = [
+const columns: readonly Column<VmEntry>[] = [
   { title: "Name", cell: (vm) => <ScreenLink to={pageOf(vm)}>{vm.name}</ScreenLink> },
   { title: "State", cell: (vm) => <PowerLabel vm={vm} /> },
   { title: "Host", cell: ({ host }) => host },
@@ -67,21 +67,25 @@ const columns: readonly Column<VmObservation>[] = [
 function MigrateNamed({ vms }: { readonly vms: readonly string[] }) {
   const names = useAnswer("vms.names", {}, { everyMs: limits.slowRefreshMs });
   const found = useMemo(
-    () =>
-      new Map(
-        (names.data?.items ?? []).flatMap((vm) =>
-          vms.includes(vm.id) || vms.includes(vm.name) ? [[String(vm.id), vm] as const] : [],
-        ),
-      ),
+    () => {
+      const wanted = new Set(vms);
+      const matching = (names.data?.items ?? []).filter(({ id, name }) => wanted.has(id) || wanted.has(name));
+      return new Map(matching.map((vm) => [String(vm.id), vm] as const));
+    },
     // The list of the address is a new array at each rendering.
     [names.data, vms.join(" ")],
   );
-  if (found.size > 0) return <MigrateMany vms={found} />;
+  // The states of an earlier visit would give the plan the wrong options.
+  if (found.size > 0 && names.isFetchedAfterMount) return <MigrateMany vms={found} />;
   return (
     <>
       <ScreenHead title="Migrate VMs" />
       <AnswerView answer={names} name="VMs">
-        {() => <StateView kind="not-found" title="VMs not found" what="No host has one of these VMs." />}
+        {() =>
+          names.isFetchedAfterMount && (
+            <StateView kind="not-found" title="VMs not found" what="No host has one of these VMs." />
+          )
+        }
       </AnswerView>
     </>
   );
@@ -91,12 +95,16 @@ export function Page() {
   const [search] = useSearchParams();
   const vms = search.getAll("vm");
   const selected = useSelectedVms();
-  if (search.get("vms") === "selected" && selected.size > 0) return <MigrateMany vms={selected} />;
+  const isSelection = search.get("vms") === "selected";
+  if (isSelection && selected.size > 0) return <MigrateNamed vms={[...selected.keys()]} />;
   const [first] = vms;
   if (first === undefined) {
     return (
       <>
         <ScreenHead title="Migrate" beside="Select a VM" />
+        {isSelection && (
+          <Alert component="p" isInline variant="info" title="The reload has cleared the selected VMs." />
+        )}
         <ChooseVm />
       </>
     );

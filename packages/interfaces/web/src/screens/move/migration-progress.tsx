@@ -1,7 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
 import { FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { Panel } from "../../controls/panel.tsx";
-import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { phaseTexts } from "../../moves/outcome-label.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -10,6 +9,7 @@ import { useAct } from "../../data/use-act.ts";
 import { ratesMbps } from "../../moves/rates.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
+import { copiedRatio } from "@trunkline/model";
 
 export function MigrationProgress({ move }: { readonly move: AnswerOf<"moves.show"> }) {
   const { request, state, waitsFor } = move;

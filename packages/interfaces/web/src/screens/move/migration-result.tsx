@@ -104,7 +104,7 @@ function rowsOf({ predicted, measured }: MoveReport): readonly Row[] {
     verdict: got === undefined || range === undefined ? unknown : got >= range.low && got <= range.high ? "Yes" : "No",
   });
   return [
-    row("Duration of the copy", predicted?.totalMs, ranges?.totalMs, measured?.totalMs, duration),
+    row("Duration", predicted?.totalMs, ranges?.totalMs, measured?.moveMs, duration),
     row("Downtime", predicted?.downtimeMs, ranges?.downtimeMs, measured?.downtimeMs, duration),
     row("Traffic", predicted?.bytes, ranges?.bytes, measured?.bytesSent, dataSize),
     row("Rounds", predicted?.rounds, undefined, measured?.rounds, (value) =>

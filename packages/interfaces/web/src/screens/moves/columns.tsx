@@ -3,7 +3,6 @@ import type { AnswerOf } from "@trunkline/api";
 import { isCancellable } from "@trunkline/migration";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
-import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { useCancelMigration } from "../../moves/cancel-migration.tsx";
 import { OutcomeLabel } from "../../moves/outcome-label.tsx";
@@ -12,7 +11,8 @@ import { useMay } from "../../session/session.ts";
 import { Age } from "../../show/age.tsx";
 import { duration, percent, dataSize } from "../../show/units.ts";
 import type { Column } from "../../table/data-table.tsx";
-import { actorText } from "@trunkline/model";
+import { actorText, copiedRatio } from "@trunkline/model";
+import "../../hosts/plan-progress.css";
 
 export type Move = AnswerOf<"moves.show">;
 
@@ -39,10 +39,23 @@ const askedBy: Column<Move> = {
     asked.origin === "operator" ? asked.by : [...new Set([actorText(asked.by), origins[asked.origin]])].join(", "),
 };
 
-export const currentColumns: readonly Column<Move>[] = [
+/** Returns the reasons for which several migrations wait, each with their number. */
+export function commonReasons(moves: readonly Move[]): ReadonlyMap<string, number> {
+  const all = Map.groupBy(
+    moves.flatMap(({ waitsFor }) => waitsFor),
+    ({ message }) => message,
+  );
+  return new Map([...all].flatMap(([message, { length }]) => (length > 1 ? [[message, length]] : [])));
+}
+
+/** @param common reasons that the page shows above the table. */
+export const currentColumns = (common: ReadonlyMap<string, number>): readonly Column<Move>[] => [
   ...both,
-  { title: "Copied", isNumber: true, cell: (move) => <Copied move={move} /> },
-  { title: "Waiting for", cell: ({ waitsFor }) => waitsFor.map(({ message }) => message).join("; ") },
+  { title: "Copied", cell: (move) => <Copied move={move} /> },
+  {
+    title: "Waiting for",
+    cell: ({ waitsFor }) => waitsFor.flatMap(({ message }) => (common.has(message) ? [] : [message])).join("; "),
+  },
   askedBy,
   { title: "Created", isNumber: true, cell: ({ createdAt }) => <Age at={createdAt} /> },
   { title: "Priority", cell: (move) => <Urgency move={move} /> },
@@ -62,7 +75,14 @@ export const pastColumns: readonly Column<Move>[] = [
 
 function Copied({ move: { request, progress } }: { readonly move: Move }) {
   const live = useLive((state) => state.progress.get(request.id)) ?? progress;
-  return <>{percent(live === null ? null : copiedRatio(live))}</>;
+  const ratio = copiedRatio(live);
+  if (ratio === null) return percent(ratio);
+  return (
+    <span className="tl-progress tl-progress--cell">
+      <progress aria-label={`${request.vmName}: memory copied`} max={1} value={ratio} />
+      <span className="tl-number">{percent(ratio)}</span>
+    </span>
+  );
 }
 
 const urgent = 10;
@@ -93,7 +113,7 @@ function Urgency({ move: { request, state } }: { readonly move: Move }) {
 }
 
 function Cancel({ move: { request, state } }: { readonly move: Move }) {
-  const { cancel, isPending, dialog } = useCancelMigration(request);
+  const { label, cancel, isPending, dialog } = useCancelMigration(request);
   const may = useMay("operator");
   return (
     <>
@@ -102,10 +122,10 @@ function Cancel({ move: { request, state } }: { readonly move: Move }) {
         size="sm"
         isInline
         isAriaDisabled={!may || !isCancellable(state) || isPending}
-        aria-label={`Cancel migration of ${request.vmName}`}
+        aria-label={`${label} migration of ${request.vmName}`}
         onClick={cancel}
       >
-        Cancel
+        {label}
       </Button>
       {dialog}
     </>

@@ -14,8 +14,8 @@ import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
-import { BulkProgress } from "../../vms/bulk-progress.tsx";
-import { currentColumns, pageOf, pastColumns } from "./columns.tsx";
+import { GroupProgress } from "../../tasks/group-progress.tsx";
+import { commonReasons, currentColumns, pageOf, pastColumns } from "./columns.tsx";
 import type { Move } from "./columns.tsx";
 import { Chart } from "../../charts/chart.tsx";
 import { percent, plural } from "../../show/units.ts";
@@ -29,7 +29,7 @@ function AccuracyChart({ moves, filter }: AccuracyChartProps) {
   const accuracy = useAnswer("moves.accuracy", { query: filter }, { everyMs: limits.slowRefreshMs }).data;
   const points = moves
     .flatMap(({ report }) => {
-      const [predicted, measured] = [report?.predicted?.totalMs, report?.measured?.totalMs];
+      const [predicted, measured] = [report?.predicted?.totalMs, report?.measured?.moveMs];
       if (report?.outcome !== "completed" || predicted === undefined || measured === undefined) return [];
       return [{ predicted: predicted / msPerS, measured: measured / msPerS }];
     })
@@ -54,6 +54,28 @@ function AccuracyChart({ moves, filter }: AccuracyChartProps) {
         ]}
       />
     </Panel>
+  );
+}
+
+function Queue({ moves, isCut }: { readonly moves: readonly Move[]; readonly isCut: boolean }) {
+  const common = commonReasons(moves);
+  if (moves.length === 0) return <p className="tl-subtle">No migrations running.</p>;
+  return (
+    <>
+      {[...common].map(([message, count]) => (
+        <p key={message} className="tl-subtle">
+          {plural(count, "migration")} wait: {message}
+        </p>
+      ))}
+      <DataTable
+        caption="Running and queued migrations"
+        columns={currentColumns(common)}
+        rows={moves.toSorted(byQueueOrder)}
+        keyOf={({ request }) => request.id}
+        pageOf={pageOf}
+      />
+      {isCut && <p className="tl-subtle">Only the newest {moves.length} are shown.</p>}
+    </>
   );
 }
 
@@ -94,23 +116,11 @@ export function Page() {
         )}
         <ScreenLink to="/migrate">Migrate VM</ScreenLink>
       </ScreenHead>
-      <BulkProgress />
+      <GroupProgress />
       <Stack>
         <Panel title="Running and queued" beside={current.data?.items.length}>
           <AnswerView answer={current} name="queue">
-            {({ items }) =>
-              items.length === 0 ? (
-                <p className="tl-subtle">No migrations running.</p>
-              ) : (
-                <DataTable
-                  caption="Running and queued migrations"
-                  columns={currentColumns}
-                  rows={items.toSorted(byQueueOrder)}
-                  keyOf={({ request }) => request.id}
-                  pageOf={pageOf}
-                />
-              )
-            }
+            {({ items, nextCursor }) => <Queue moves={items} isCut={nextCursor !== null} />}
           </AnswerView>
         </Panel>
         <AnswerView answer={past} name="history">

@@ -62,13 +62,7 @@ function Actions({ restart: { vm, name, from, why } }: { readonly restart: VmRes
           question={`Start ${name} with data that may be outdated?`}
           what={`The VM loses a newer disk image, UEFI variables or TPM state that only ${from} knows.`}
           needs="operator"
-          isPending={retry.isPending}
-          onAct={() =>
-            retry.mutate(
-              { body: { vms: [vm], acceptOutdated: true } },
-              { onError: (error) => notify(refusalNotice(`Could not release ${name}`, error)) },
-            )
-          }
+          act={async () => await retry.mutateAsync({ body: { vms: [vm], acceptOutdated: true } })}
         />
       )}
       <ConfirmButton
@@ -76,13 +70,7 @@ function Actions({ restart: { vm, name, from, why } }: { readonly restart: VmRes
         question={`Leave ${name} off?`}
         what={`The VM will not be started on another host or when ${from} returns, except by autostart.`}
         needs="operator"
-        isPending={cancel.isPending}
-        onAct={() =>
-          cancel.mutate(
-            { params: { vm } },
-            { onError: (error) => notify(refusalNotice(`Could not cancel the restart of ${name}`, error)) },
-          )
-        }
+        act={async () => await cancel.mutateAsync({ params: { vm } })}
       />
     </>
   );
@@ -150,20 +138,13 @@ function Failure({ failure: { host, phase, silentSince, why, proof, isAlive } }:
 
 function ConfirmOff({ host }: { readonly host: HostName }) {
   const confirm = useAct("failover.confirm-off");
-  const notify = useNotices();
-  const act = (): void =>
-    confirm.mutate(
-      { params: { name: host }, body: {} },
-      { onError: (error) => notify(refusalNotice(`Could not confirm that ${host} is powered off`, error)) },
-    );
   return (
     <ConfirmButton
       label="Confirm power-off"
       question={`Is ${host} powered off, and will it stay off?`}
       what={<WhatStarts host={host} />}
       needs="operator"
-      isPending={confirm.isPending}
-      onAct={act}
+      act={async () => await confirm.mutateAsync({ params: { name: host }, body: {} })}
     />
   );
 }

@@ -1,7 +1,15 @@
 import { Checkbox, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useState } from "react";
 import { commandLine } from "@trunkline/model";
-import type { HostName, HostStandby, PowerAutomation, PowerPlan, StandbyPhase, StandbyPreview } from "@trunkline/model";
+import type {
+  HostName,
+  HostStandby,
+  PowerAutomation,
+  PowerPlan,
+  StandbyPhase,
+  StandbyPreview,
+  HostEntry,
+} from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -18,6 +26,8 @@ import { Dialog } from "../../controls/dialog.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
+import { HostState } from "../../controls/host-state.tsx";
+import { isOffered, whyRefused } from "../../show/refusal.ts";
 
 const texts = {
   standby: { button: "Enter standby", title: "Enter standby" },
@@ -28,15 +38,15 @@ interface StandbyDialogProps {
   readonly host: HostName;
   readonly action: StandbyPreview["action"];
   readonly close: () => void;
-  readonly begin: (force: boolean) => void;
 }
 
-function StandbyDialog({ host, action, close, begin }: StandbyDialogProps) {
+function StandbyDialog({ host, action, close }: StandbyDialogProps) {
   const preview = useAnswer(
     "power.preview",
     { params: { name: host }, query: { action } },
     { everyMs: limits.previewRefreshMs },
   );
+  const change = useAct("power.change");
   const [isForced, setForced] = useState(false);
   const { button, title } = texts[action];
   const force = isForced && preview.data?.canForce === true;
@@ -49,7 +59,12 @@ function StandbyDialog({ host, action, close, begin }: StandbyDialogProps) {
       needs="operator"
       variant={force ? "danger" : "primary"}
       isDisabled={!canBegin}
-      onAct={() => begin(force)}
+      isPending={change.isPending}
+      error={change.error}
+      // The dialog is gone when the answer arrives, so callbacks of `mutate` would not run.
+      onAct={() =>
+        void change.mutateAsync({ params: { name: host }, body: { action, force } }).then(close, () => undefined)
+      }
       close={close}
     >
       <AnswerView answer={preview} name="preview">
@@ -88,12 +103,15 @@ interface Row {
   /** Why requests to put the host into standby are refused. undefined: no known reason. */
   readonly refusal: string | undefined;
   readonly standby: HostStandby | undefined;
+  /** undefined: not read yet. */
+  readonly entry: HostEntry | undefined;
 }
 
 const statuses: Partial<Readonly<Record<StandbyPhase, Status>>> = { awake: "success", lost: "danger" };
 
 export function PowerHosts({ plan, known }: { readonly plan: PowerPlan; readonly known: readonly HostStandby[] }) {
   const standbyOf = new Map(known.map((standby) => [standby.host, standby]));
+  const entries = new Map(useAnswer("hosts.list", {}).data?.items.map((entry) => [entry.name, entry]));
   const rows: readonly Row[] = [
     ...plan.held.map(({ host, phase, reason, refusal }) => ({
       host,
@@ -110,7 +128,14 @@ export function PowerHosts({ plan, known }: { readonly plan: PowerPlan; readonly
   ]
     .map(({ host, phase, why, refusal }): Row => {
       const standby = standbyOf.get(host);
-      return { host, phase: standby?.phase ?? phase, why: standby?.why ?? why, refusal, standby };
+      return {
+        host,
+        phase: standby?.phase ?? phase,
+        why: standby?.why ?? why,
+        refusal,
+        standby,
+        entry: entries.get(host),
+      };
     })
     .toSorted((one, other) => (one.host < other.host ? -1 : 1));
   return (
@@ -125,7 +150,12 @@ export function PowerHosts({ plan, known }: { readonly plan: PowerPlan; readonly
         },
         {
           title: "State",
-          cell: ({ phase }) => <StateLabel status={statuses[phase] ?? "info"}>{standbyTexts[phase]}</StateLabel>,
+          cell: ({ phase, entry }) =>
+            phase === "awake" && entry !== undefined && entry.activity.state !== "connected" ? (
+              <HostState host={entry} />
+            ) : (
+              <StateLabel status={statuses[phase] ?? "info"}>{standbyTexts[phase]}</StateLabel>
+            ),
         },
         { title: "Last wake-up", cell: ({ standby }) => <WakeProof standby={standby} /> },
         { title: "Status", cell: (row) => <StatusCell row={row} /> },
@@ -187,26 +217,25 @@ function OwnRule({ row: { host, standby } }: { readonly row: Row }) {
   );
 }
 
-function Actions({ row: { host, phase, refusal } }: { readonly row: Row }) {
+function Actions({ row: { host, entry, refusal: ofPlan } }: { readonly row: Row }) {
   const change = useAct("power.change");
   const notify = useNotices();
   const [dialog, setDialog] = useState<StandbyPreview["action"]>();
-  const act = (action: "wake" | StandbyPreview["action"], force = false): void => {
-    // Close the dialog, because it would otherwise open again when the host is back.
-    setDialog(undefined);
+  const wakeUp = (): void =>
     change.mutate(
-      { params: { name: host }, body: { action, force } },
-      {
-        onError: (error) =>
-          notify(refusalNotice(`${host} cannot ${action === "wake" ? "wake up" : "enter standby"}`, error)),
-      },
+      { params: { name: host }, body: { action: "wake" } },
+      { onError: (error) => notify(refusalNotice(`${host} cannot wake up`, error)) },
     );
-  };
-  if (phase !== "awake")
+  if (entry === undefined) return null;
+  const { standby, wake } = entry.activity.actions;
+  const refusal = whyRefused(standby) ?? ofPlan;
+  if (wake === null || !isOffered(standby))
     return (
-      <ActButton needs="operator" variant="secondary" isPending={change.isPending} onAct={() => act("wake")}>
-        Wake up
-      </ActButton>
+      wake === null && (
+        <ActButton needs="operator" variant="secondary" isPending={change.isPending} onAct={wakeUp}>
+          Wake up
+        </ActButton>
+      )
     );
   return (
     <>
@@ -228,14 +257,7 @@ function Actions({ row: { host, phase, refusal } }: { readonly row: Row }) {
       >
         Test wake-up
       </ActButton>
-      {dialog !== undefined && (
-        <StandbyDialog
-          host={host}
-          action={dialog}
-          close={() => setDialog(undefined)}
-          begin={(force) => act(dialog, force)}
-        />
-      )}
+      {dialog !== undefined && <StandbyDialog host={host} action={dialog} close={() => setDialog(undefined)} />}
     </>
   );
 }

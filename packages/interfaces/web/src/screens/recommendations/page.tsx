@@ -34,12 +34,23 @@ import { effectText } from "@trunkline/model";
 
 type Row = BalancePlan["hosts"][number];
 
-function HostTable({ plan: { hosts } }: { readonly plan: BalancePlan }) {
+/** Returns the hosts whose forecast no longer holds, because one of their migrations is dismissed. */
+const outdatedHosts = ({ moves }: BalancePlan, dismissed: ReadonlySet<string>): ReadonlySet<string> =>
+  new Set(moves.flatMap(({ vm, source, target }) => (dismissed.has(vm) ? [source, target] : [])));
+
+function HostTable({ plan, dismissed }: { readonly plan: BalancePlan; readonly dismissed: ReadonlySet<string> }) {
+  const outdated = outdatedHosts(plan, dismissed);
+  const hosts = plan.hosts.map((row) => (outdated.has(row.host) ? { ...row, after: row.before } : row));
   const loadOf = ({ before }: Row): number => Math.max(before.cpuRatio, before.memoryRatio);
   const rows = hosts.toSorted((one, other) => loadOf(other) - loadOf(one) || one.host.localeCompare(other.host));
   return (
     <Panel title="Hosts before and after" beside="busiest first">
       <DataTable caption="Hosts before and after" columns={columns} rows={rows} keyOf={({ host }) => host} />
+      {outdated.size > 0 && (
+        <p className="tl-subtle">
+          Only the present load of {listText([...outdated])}, because of dismissed migrations.
+        </p>
+      )}
     </Panel>
   );
 }
@@ -114,7 +125,7 @@ export function Page() {
                 counts={plan.movesByThreshold}
                 choose={(chosen) => changeSearch({ threshold: String(chosen) })}
               />
-              <HostTable plan={plan} />
+              <HostTable plan={plan} dismissed={dismissed} />
             </Stack>
           </Columns>
         )}
@@ -134,8 +145,22 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
   const { moves, threshold } = plan;
   if (moves.length === 0) return plan.isIncomplete === true ? null : <NoMoves plan={plan} />;
   const accepted = moves.filter(({ vm }) => !dismissed.has(vm));
+  const outdated = outdatedHosts(plan, dismissed);
+  const byTarget = Map.groupBy(
+    accepted.filter(({ isTemporary }) => !isTemporary),
+    ({ target }) => target,
+  );
+  const command =
+    outdated.size === 0
+      ? commandLine`trunkline balance --threshold ${threshold} --apply`
+      : [...byTarget]
+          .map(([target, own]) => commandLine`trunkline migrate ${own.map(({ name }) => name)} --to ${target}`)
+          .join("\n");
   return (
-    <Panel title="Recommendations" beside={planCostText(plan)}>
+    <Panel
+      title="Recommendations"
+      beside={planCostText({ hosts: plan.hosts.filter(({ host }) => !outdated.has(host)) })}
+    >
       <PlanPicture moves={accepted} />
       <DataTable
         caption="Recommended migrations"
@@ -144,10 +169,7 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
         keyOf={({ vm, target }) => `${vm} ${target}`}
       />
       <div className="tl-recommended__end">
-        <CodeLine
-          text={commandLine`trunkline balance --threshold ${threshold} --apply`}
-          curl={curlOf("batches.create", batchOf(accepted))}
-        />
+        {accepted.length > 0 && <CodeLine text={command} curl={curlOf("batches.create", batchOf(accepted))} />}
         {why !== undefined && <span className="tl-subtle">{why}</span>}
         <Button isAriaDisabled={!mayAccept || accepted.length === 0} onClick={() => accept(accepted)}>
           {accepted.length === moves.length ? "Accept all" : `Accept ${accepted.length} of ${moves.length}`}

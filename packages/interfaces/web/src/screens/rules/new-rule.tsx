@@ -51,7 +51,8 @@ export function NewRule({ vms: picked, edited, onClose }: NewRuleProps) {
     hosts: takesHosts ? [...hosts] : [],
     ...(edited === undefined ? {} : { replace: true, per: kind === "apart" ? edited.per : undefined }),
   };
-  const error = add.error ?? preview.error;
+  const isPreviewCurrent = JSON.stringify(preview.variables?.body) === JSON.stringify({ ...body, dryRun: true });
+  const error = add.error ?? (isPreviewCurrent ? preview.error : null);
   const missing = [
     ...(isPlainName(name) ? [] : ["a valid name"]),
     ...(body.vms.length > 0 ? [] : ["VMs"]),
@@ -111,7 +112,9 @@ export function NewRule({ vms: picked, edited, onClose }: NewRuleProps) {
         )}
         {isTried && missing !== "" && <p role="alert">Enter {missing}.</p>}
         <ErrorAlert error={error} />
-        {preview.data !== undefined && "plan" in preview.data && <RuleOutcome preview={preview.data} />}
+        {isPreviewCurrent && preview.data !== undefined && "plan" in preview.data && (
+          <RuleOutcome preview={preview.data} />
+        )}
         <div className="tl-filters">
           <Button type="submit" variant="secondary" isLoading={preview.isPending}>
             Preview

@@ -114,8 +114,7 @@ function RuleActions({ status: { rule, state } }: { readonly status: RuleStatus 
         label="Remove"
         question={`Remove rule ${name}?`}
         what="VMs stay where they are. To suspend the rule, disable it instead."
-        isPending={remove.isPending}
-        onAct={() => remove.mutate({ params }, { onError })}
+        act={async () => await remove.mutateAsync({ params })}
       />
     </>
   );

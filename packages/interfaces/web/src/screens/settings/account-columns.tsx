@@ -2,7 +2,6 @@ import type { ReactNode } from "react";
 import type { Role } from "@trunkline/model";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
 import { useAct } from "../../data/use-act.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { Age } from "../../show/age.tsx";
 import type { Column } from "../../table/data-table.tsx";
 
@@ -44,7 +43,6 @@ export const accountColumns = <T extends Account>({
 
 function Remove({ name, removal: { by, label } }: { readonly name: string; readonly removal: Removal }) {
   const remove = useAct(by);
-  const notify = useNotices();
   return (
     <ConfirmButton
       needs="admin"
@@ -55,13 +53,7 @@ function Remove({ name, removal: { by, label } }: { readonly name: string; reado
           ? "The user is logged out immediately. The audit log keeps all entries."
           : "Programs that use this token lose access immediately."
       }
-      isPending={remove.isPending}
-      onAct={() =>
-        remove.mutate(
-          { params: { name } },
-          { onError: (error) => notify(refusalNotice(`Could not ${label.toLowerCase()} ${name}`, error)) },
-        )
-      }
+      act={async () => await remove.mutateAsync({ params: { name } })}
     />
   );
 }

@@ -3,20 +3,18 @@ import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/
 import { useState } from "react";
 import type { AnswerOf } from "@trunkline/api";
 import { commandLine } from "@trunkline/model";
-import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { NamePicker } from "../../controls/name-picker.tsx";
 import { Panel } from "../../controls/panel.tsx";
-import { StateLabel } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { useNotices } from "../../notices/notices.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { mailAddressOf, mailServerOf, noServer } from "./mail-server.ts";
+import { ActForm } from "../../controls/act-form.tsx";
 
 type Mail = AnswerOf<"alarms.mail">["mail"];
 
@@ -29,7 +27,6 @@ export function AlarmMail() {
           isChangeable ? <MailForm key={JSON.stringify(mail)} mail={mail} /> : <FixedMail mail={mail} />
         }
       </AnswerView>
-      <AlarmTest />
     </Panel>
   );
 }
@@ -66,11 +63,7 @@ function MailForm({ mail }: { readonly mail: Mail }) {
         onSuccess: () => notify({ variant: "success", title: "Mail settings saved. Send a test alarm to check them." }),
       },
     );
-  const remove = (): void =>
-    change.mutate(
-      { body: { mail: null } },
-      { onError: (error) => notify(refusalNotice("Could not turn off mail notifications", error)) },
-    );
+  const remove = useAct("alarms.change-mail");
   const options = {
     "--smtp": server.host === "" ? "SERVER" : address,
     "--from": from || "SENDER",
@@ -78,8 +71,25 @@ function MailForm({ mail }: { readonly mail: Mail }) {
   };
   const command = `${commandLine`trunkline alarm mail ${options}`}${password === "" ? "" : " --password < password-file"}`;
   return (
-    <div className="tl-fields">
-      <ErrorAlert error={change.error} />
+    <ActForm
+      label="Save mail settings"
+      needs="admin"
+      isPending={change.isPending}
+      error={change.error}
+      labels={{ server: "Mail server", from: "Sender", to: "Recipients", password: "Mail password" }}
+      onAct={save}
+      beside={
+        mail !== null && (
+          <ConfirmButton
+            needs="admin"
+            label="Turn off"
+            question="Turn off notifications by mail?"
+            what="Alarms appear on the Overview only. The mail settings are deleted."
+            act={async () => await remove.mutateAsync({ body: { mail: null } })}
+          />
+        )
+      }
+    >
       <div className="tl-mail">
         <FormGroup label="Mail server" fieldId="mail-host">
           <TextInput
@@ -139,48 +149,7 @@ function MailForm({ mail }: { readonly mail: Mail }) {
           <NamePicker id="mail-to" chosen={to} change={setTo} placeholder="ops@example.org" />
         </FormGroup>
       </div>
-      <div className="tl-fields__end">
-        <ActButton needs="admin" variant="secondary" isPending={change.isPending} onAct={save}>
-          Save mail settings
-        </ActButton>
-        {mail !== null && (
-          <ConfirmButton
-            needs="admin"
-            label="Turn off"
-            question="Turn off notifications by mail?"
-            what="Alarms appear on the Overview only. The mail settings are deleted."
-            isPending={change.isPending}
-            onAct={remove}
-          />
-        )}
-      </div>
       <CodeLine text={command} />
-    </div>
-  );
-}
-
-function AlarmTest() {
-  const test = useAct("alarms.test");
-  const notify = useNotices();
-  const send = (): void =>
-    test.mutate({}, { onError: (error) => notify(refusalNotice("Could not send the test alarm", error)) });
-  return (
-    <div className="tl-alarm-test">
-      {test.data?.items.length === 0 && (
-        <p role="status">No recipients configured. Alarms appear on the Overview only.</p>
-      )}
-      <ul>
-        {test.data?.items.map(({ name, problem }) => (
-          <li key={name}>
-            <StateLabel status={problem === null ? "success" : "danger"}>{name}</StateLabel>{" "}
-            {problem ?? "Test alarm accepted"}
-          </li>
-        ))}
-      </ul>
-      <ActButton needs="admin" variant="secondary" isPending={test.isPending} onAct={send}>
-        Send test alarm
-      </ActButton>
-      <CodeLine text="trunkline alarm test" />
-    </div>
+    </ActForm>
   );
 }

@@ -1,14 +1,13 @@
 import { FormGroup, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
-import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
+import { ActForm } from "../../controls/act-form.tsx";
 
 export function AlarmWebhook() {
   const answer = useAnswer("alarms.webhook", {}, { everyMs: limits.slowRefreshMs });
@@ -32,11 +31,29 @@ const empty = { url: "", token: "" };
 function WebhookForm({ origin }: { readonly origin: string | null }) {
   const [{ url, token }, setDraft] = useState(empty);
   const change = useAct("alarms.change-webhook");
+  const remove = useAct("alarms.change-webhook");
   const save = (): void =>
     change.mutate({ body: { webhook: { url, token: token || undefined } } }, { onSuccess: () => setDraft(empty) });
   return (
-    <div className="tl-fields">
-      <ErrorAlert error={change.error} />
+    <ActForm
+      label="Save webhook"
+      needs="admin"
+      isPending={change.isPending}
+      error={change.error}
+      labels={{ url: "Webhook address", token: "Bearer token" }}
+      onAct={save}
+      beside={
+        origin !== null && (
+          <ConfirmButton
+            needs="admin"
+            label="Remove webhook"
+            question="Remove the webhook?"
+            what="Its address and token are deleted."
+            act={async () => await remove.mutateAsync({ body: { webhook: null } })}
+          />
+        )
+      }
+    >
       <p aria-live="polite">{origin === null ? "No webhook is set." : `Alarms are sent to ${origin}.`}</p>
       <div className="tl-mail">
         <FormGroup label="Webhook address" fieldId="webhook-url">
@@ -58,22 +75,7 @@ function WebhookForm({ origin }: { readonly origin: string | null }) {
           />
         </FormGroup>
       </div>
-      <div className="tl-fields__end">
-        <ActButton needs="admin" variant="secondary" isPending={change.isPending} onAct={save}>
-          Save webhook
-        </ActButton>
-        {origin !== null && (
-          <ConfirmButton
-            needs="admin"
-            label="Remove webhook"
-            question="Remove the webhook?"
-            what="Its address and token are deleted."
-            isPending={change.isPending}
-            onAct={() => change.mutate({ body: { webhook: null } })}
-          />
-        )}
-      </div>
       <CodeLine text="trunkline alarm webhook URL" />
-    </div>
+    </ActForm>
   );
 }

@@ -5,7 +5,6 @@ import { commandLine, roles } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useNotices } from "../../notices/notices.tsx";
 
@@ -51,10 +50,10 @@ function UserDialog({ user: { name, role: before }, close }: { readonly user: Us
       needs="admin"
       isDisabled={role === before && password === ""}
       isPending={change.isPending}
+      error={change.error}
       onAct={save}
       close={close}
     >
-      <ErrorAlert error={change.error} />
       <div className="tl-fields">
         <FormGroup label="Role" fieldId="user-role">
           <FormSelect

@@ -26,6 +26,7 @@ import { OwnPassword } from "./own-password.tsx";
 import { Tokens } from "./tokens.tsx";
 import { Users } from "./users.tsx";
 import "./settings.css";
+import { AlarmTest } from "./alarm-test.tsx";
 
 const sections = { general: "General", alarms: "Alarms", users: "Users", advanced: "Advanced" } as const;
 /** The Failover page has its own settings. */
@@ -59,6 +60,7 @@ export function Page() {
           <>
             <AlarmMail />
             <AlarmWebhook />
+            <AlarmTest />
           </>
         )}
         {shown === "alarms" && <GroupSettings title="Alarm thresholds" group="alarms" />}

@@ -78,7 +78,7 @@ function OldImage({
   readonly move: DiskMove;
   readonly leftovers: readonly LeftoverStatus[];
 }) {
-  const file = leftovers.find(({ vm, path }) => vm === request.vm && path === request.plan.from.path);
+  const file = leftovers.find(({ id }) => id === request.id);
   if (file === undefined || state.phase !== "completed") return unknown;
   return (
     <span>

@@ -1,15 +1,14 @@
-import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from "@patternfly/react-core";
 import { commandLine } from "@trunkline/model";
 import type { StoragePool } from "@trunkline/model";
-import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useActionPreview } from "../../data/use-preview.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { OldFiles, PlanList } from "./plan-list.tsx";
+import { Dialog } from "../../controls/dialog.tsx";
 
 interface DrainDialogProps {
   readonly pool: StoragePool;
@@ -32,38 +31,31 @@ export function DrainDialog({ pool: { id, name, hosts }, nameOf, close }: DrainD
           notify({ variant: "success", title: `${plural(requested.length, "disk move")} queued` });
           close();
         },
-        onError: (error) => notify(refusalNotice(`Could not move the disks of ${nameOf(id)}`, error)),
       },
     );
   const title = `Move all disks out of ${nameOf(id)}`;
   return (
-    <Modal variant="medium" isOpen onClose={close} aria-label={title}>
-      <ModalHeader
-        title={title}
-        description="Running VMs pause for a moment when their disks switch. Stopped VMs cannot start during their copies."
-      />
-      <ModalBody>
-        <AnswerView answer={plan} name="plan">
-          {(found) => (
-            <>
-              <PlanList nameOf={nameOf} plan={found} />
-              <OldFiles plan={found} />
-            </>
-          )}
-        </AnswerView>
-        <CodeLine
-          text={commandLine`trunkline storage drain ${host} ${name}`}
-          curl={curlOf("storage.drain", { body })}
-        />
-      </ModalBody>
-      <ModalFooter>
-        <ActButton needs="operator" isDisabled={count === 0} isPending={drain.isPending} onAct={start}>
-          {count === 0 ? "Move disks" : `Move ${plural(count, "disk")}`}
-        </ActButton>
-        <Button size="sm" variant="link" onClick={close}>
-          Cancel
-        </Button>
-      </ModalFooter>
-    </Modal>
+    <Dialog
+      title={title}
+      description="Running VMs pause for a moment when their disks switch. Stopped VMs cannot start during their copies."
+      label={count === 0 ? "Move disks" : `Move ${plural(count, "disk")}`}
+      isWide
+      needs="operator"
+      isDisabled={count === 0}
+      isPending={drain.isPending}
+      error={drain.error}
+      onAct={start}
+      close={close}
+    >
+      <AnswerView answer={plan} name="plan">
+        {(found) => (
+          <>
+            <PlanList nameOf={nameOf} plan={found} />
+            <OldFiles plan={found} />
+          </>
+        )}
+      </AnswerView>
+      <CodeLine text={commandLine`trunkline storage drain ${host} ${name}`} curl={curlOf("storage.drain", { body })} />
+    </Dialog>
   );
 }

@@ -4,7 +4,7 @@ import { StateLabel } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { useNotices } from "../../notices/notices.tsx";
 import { Age } from "../../show/age.tsx";
 import { dataSize } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -82,16 +82,10 @@ export function Remove({ file: { id, host, path, why } }: { readonly file: Lefto
       label="Delete"
       question="Delete this file?"
       what={`${path} on ${host} is deleted if all hosts confirm again that nothing uses it. No host knows what a backup program needs: check this first.`}
-      isPending={remove.isPending}
-      onAct={() =>
-        remove.mutate(
-          { params: { id } },
-          {
-            onSuccess: () => notify({ variant: "success", title: `${path} deleted` }),
-            onError: (error) => notify(refusalNotice(`Could not delete ${path}`, error)),
-          },
-        )
-      }
+      act={async () => {
+        await remove.mutateAsync({ params: { id } });
+        notify({ variant: "success", title: `${path} deleted` });
+      }}
     />
   );
 }

@@ -1,18 +1,8 @@
-import {
-  Button,
-  FormGroup,
-  FormSelect,
-  FormSelectOption,
-  Modal,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-} from "@patternfly/react-core";
+import { FormGroup, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useState } from "react";
 import { useNavigate } from "react-router";
 import { commandLine } from "@trunkline/model";
 import type { DiskFormat, DiskMovePreview, DiskUse, StoragePool } from "@trunkline/model";
-import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -21,10 +11,11 @@ import { poolNames } from "../../disks/pool-columns.tsx";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
 import { within } from "../../moves/forecast.tsx";
 import { ratesMbps } from "../../moves/rates.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { duration, megabits, dataSize } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
+import { Dialog } from "../../controls/dialog.tsx";
 
 interface MoveDialogProps {
   readonly disk: DiskUse;
@@ -62,81 +53,72 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
           notify({ variant: "success", title: `${target} of ${vmName} moves to ${to}` });
           void navigate("/storage?show=moves");
         },
-        onError: (error) => notify(refusalNotice(`Could not move ${target} of ${vmName}`, error)),
       },
     );
   const options = { "--to": to || "POOL", "--format": format, "--rate": maxRateBps || undefined };
   const command = commandLine`trunkline disk move ${vmName} ${target} ${options}`;
   const title = `Move ${target} of ${vmName}`;
   return (
-    <Modal variant="medium" isOpen onClose={close} aria-label={title}>
-      <ModalHeader
-        title={title}
-        description={`From ${from}. A running VM keeps running; a stopped one cannot start during the copy.`}
-      />
-      <ModalBody>
-        {others.length === 0 ? (
-          <p>{host} has no other active storage pool. To use storage of another host, migrate the VM with its disks.</p>
-        ) : (
-          <div className="tl-disk-form">
-            <FormGroup label="Storage pool" fieldId="disk-to">
-              <FormSelect id="disk-to" value={to} onChange={(_, value) => choose(value)}>
-                {others.map(({ id, name, freeBytes }) => (
-                  <FormSelectOption key={id} value={name} label={`${name} (${dataSize(freeBytes)} free)`} />
+    <Dialog
+      title={title}
+      description={`From ${from}. A running VM keeps running; a stopped one cannot start during the copy.`}
+      label="Move disk"
+      isWide
+      needs="operator"
+      isDisabled={preview.data?.outcome !== "ready"}
+      isPending={move.isPending}
+      error={move.error}
+      onAct={start}
+      close={close}
+    >
+      {others.length === 0 ? (
+        <p>{host} has no other active storage pool. To use storage of another host, migrate the VM with its disks.</p>
+      ) : (
+        <div className="tl-disk-form">
+          <FormGroup label="Storage pool" fieldId="disk-to">
+            <FormSelect id="disk-to" value={to} onChange={(_, value) => choose(value)}>
+              {others.map(({ id, name, freeBytes }) => (
+                <FormSelectOption key={id} value={name} label={`${name} (${dataSize(freeBytes)} free)`} />
+              ))}
+            </FormSelect>
+          </FormGroup>
+          <FormGroup label="Format" fieldId="disk-format">
+            <FormSelect
+              id="disk-format"
+              value={format ?? ""}
+              onChange={(_, value) => setFormat(formats.find((each) => each === value))}
+            >
+              <FormSelectOption value="" label={`Keep ${disk.format}`} />
+              {formats
+                .filter((each) => each !== disk.format)
+                .map((each) => (
+                  <FormSelectOption key={each} value={each} label={each} />
                 ))}
-              </FormSelect>
-            </FormGroup>
-            <FormGroup label="Format" fieldId="disk-format">
-              <FormSelect
-                id="disk-format"
-                value={format ?? ""}
-                onChange={(_, value) => setFormat(formats.find((each) => each === value))}
-              >
-                <FormSelectOption value="" label={`Keep ${disk.format}`} />
-                {formats
-                  .filter((each) => each !== disk.format)
-                  .map((each) => (
-                    <FormSelectOption key={each} value={each} label={each} />
-                  ))}
-              </FormSelect>
-            </FormGroup>
-            <FormGroup label="Bandwidth limit" fieldId="disk-rate">
-              <FormSelect id="disk-rate" value={maxRateBps} onChange={(_, value) => setRate(value)}>
-                <FormSelectOption value="" label="Available bandwidth" />
-                {ratesMbps.map((mbps) => (
-                  <FormSelectOption key={mbps} value={String(mbps * 1e6)} label={megabits(mbps * 1e6)} />
-                ))}
-              </FormSelect>
-            </FormGroup>
-          </div>
-        )}
-        {to !== "" && (
-          <AnswerView answer={preview} name="preview">
-            {(found) => <Preview preview={found} />}
-          </AnswerView>
-        )}
-        {to !== "" && (
-          <p className="tl-disk-note">
-            <strong>The old image stays</strong>, so the move frees no space in {from}. When the move has ended, the
-            list of disk moves offers to delete it.
-          </p>
-        )}
-        {to !== "" && <CodeLine text={command} curl={curlOf("disk-moves.create", { body })} />}
-      </ModalBody>
-      <ModalFooter>
-        <ActButton
-          needs="operator"
-          isDisabled={preview.data?.outcome !== "ready"}
-          isPending={move.isPending}
-          onAct={start}
-        >
-          Move disk
-        </ActButton>
-        <Button size="sm" variant="link" onClick={close}>
-          Cancel
-        </Button>
-      </ModalFooter>
-    </Modal>
+            </FormSelect>
+          </FormGroup>
+          <FormGroup label="Bandwidth limit" fieldId="disk-rate">
+            <FormSelect id="disk-rate" value={maxRateBps} onChange={(_, value) => setRate(value)}>
+              <FormSelectOption value="" label="Available bandwidth" />
+              {ratesMbps.map((mbps) => (
+                <FormSelectOption key={mbps} value={String(mbps * 1e6)} label={megabits(mbps * 1e6)} />
+              ))}
+            </FormSelect>
+          </FormGroup>
+        </div>
+      )}
+      {to !== "" && (
+        <AnswerView answer={preview} name="preview">
+          {(found) => <Preview preview={found} />}
+        </AnswerView>
+      )}
+      {to !== "" && (
+        <p className="tl-disk-note">
+          <strong>The old image stays</strong>, so the move frees no space in {from}. When the move has ended, the list
+          of disk moves offers to delete it.
+        </p>
+      )}
+      {to !== "" && <CodeLine text={command} curl={curlOf("disk-moves.create", { body })} />}
+    </Dialog>
   );
 }
 
@@ -159,7 +141,9 @@ function Preview({ preview: { checks, predicted, room, to } }: { readonly previe
                 ["Pause of the VM", duration(predicted.pauseMs)],
                 ["Limited by", predicted.limitedBy],
               ] as const)),
-          ...(room === null ? [] : ([["Free in the new pool", dataSize(room.availableBytes)]] as const)),
+          ...(room === null
+            ? []
+            : ([["Room after reserves and other copies", dataSize(room.availableBytes)]] as const)),
         ]}
       />
       <FoldedChecks checks={checks} />

@@ -1,7 +1,7 @@
 import { Alert } from "@patternfly/react-core";
 import { useNavigate, useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import type { SwitchStatus, TrunklineError } from "@trunkline/model";
+import type { SwitchStatus } from "@trunkline/model";
 import { ObjectAlarms } from "../../alarms/alarm-list.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Stack } from "../../controls/columns.tsx";
@@ -17,7 +17,6 @@ import { limits } from "../../limits.ts";
 import { portRowsOf } from "../../network/port-rows.ts";
 import { PortTable } from "../../network/port-table.tsx";
 import { SwitchState } from "../../network/switch-state.tsx";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { SwitchResult } from "../../setup/switch-result.tsx";
 import { Age } from "../../show/age.tsx";
 import { sentence } from "../../show/error-text.ts";
@@ -133,22 +132,17 @@ const factsOf = ({ address, port, login, device, macs, readAt }: Added, status: 
 
 function Remove({ name }: { readonly name: string }) {
   const remove = useAct("switches.remove");
-  const notify = useNotices();
   const navigate = useNavigate();
-  // The page no longer shows this button when the answer arrives, so callbacks of `mutate` would not run.
-  const run = async (): Promise<void> =>
-    await remove.mutateAsync({ params: { name } }).then(
-      async () => await navigate("/switches"),
-      (error: unknown) => notify(refusalNotice(`Could not remove ${name}`, error as TrunklineError)),
-    );
   return (
     <ConfirmButton
       needs="admin"
       label="Remove"
       question={`Remove switch ${name}?`}
       what="Trunkline deletes the login, and no longer checks VLANs on this switch. The switch itself is unchanged."
-      isPending={remove.isPending}
-      onAct={() => void run()}
+      act={async () => {
+        await remove.mutateAsync({ params: { name } });
+        await navigate("/switches");
+      }}
     />
   );
 }

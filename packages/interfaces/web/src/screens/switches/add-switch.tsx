@@ -5,7 +5,6 @@ import { useNavigate } from "react-router";
 import type { AnswerOf, InputOf } from "@trunkline/api";
 import type { SnmpAuthentication, SnmpPrivacy } from "@trunkline/model";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { ChoiceField, FieldRow, TextField } from "../../controls/text-field.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { switchPage } from "../../network/port-rows.ts";
@@ -90,6 +89,7 @@ export function AddSwitch({ name: given, onClose }: { readonly name: string; rea
       needs="admin"
       isPending={add.isPending || ssh.isPending}
       why={why}
+      error={ssh.error ?? add.error}
       onAct={submit}
       close={onClose}
     >
@@ -130,7 +130,6 @@ export function AddSwitch({ name: given, onClose }: { readonly name: string; rea
         </>
       )}
       <SshSteps login={ssh} what="switch" />
-      <ErrorAlert error={ssh.error ?? add.error} />
     </Dialog>
   );
 }

@@ -7,15 +7,16 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { PendingPanel } from "./pending-panel.tsx";
-import { RunPanel, isOpen } from "./run-panel.tsx";
+import { RunPanel } from "./run-panel.tsx";
 import { StartDialog } from "./start-dialog.tsx";
+import { isRunUnderWay } from "@trunkline/model";
 
 export function Page() {
   const runs = useAnswer("updates.list", { query: { limit: 1 } });
   const pending = useAnswer("updates.pending", {});
   const address = useAddress();
   const run = runs.data?.items[0];
-  const isUpdating = run !== undefined && isOpen(run);
+  const isUpdating = run !== undefined && (run.state === "paused" || isRunUnderWay(run));
   return (
     <>
       <ScreenHead title="Host updates" beside="one host after the other, while the VMs keep running">
@@ -42,7 +43,10 @@ export function Page() {
                     what="Trunkline updates libvirt hosts. Proxmox VE and vSphere update their own hosts."
                   />
                 ) : (
-                  <PendingPanel pending={known} isUpdating={run?.state === "running"} />
+                  <PendingPanel
+                    pending={known}
+                    isUpdating={run !== undefined && run.state === "running" && isUpdating}
+                  />
                 )
               }
             </AnswerView>

@@ -15,6 +15,7 @@ import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { Packages } from "./packages.tsx";
 import "../../hosts/plan-progress.css";
+import { isRunUnderWay, runNoteOf, runProgressOf, updatePhaseTexts, isRunOpen } from "@trunkline/model";
 
 const runTexts: Readonly<Record<UpdateRun["state"], readonly [Status, string]>> = {
   running: ["info", "Running"],
@@ -23,23 +24,30 @@ const runTexts: Readonly<Record<UpdateRun["state"], readonly [Status, string]>> 
   completed: ["success", "Completed"],
 };
 
-export const isOpen = ({ state }: UpdateRun): boolean => state === "running" || state === "paused";
+function statusOf(run: UpdateRun): readonly [Status, string] {
+  const { state, stoppedBy, hosts } = run;
+  if (state === "running" && stoppedBy !== null) return ["warning", "Stopping"];
+  if (state === "running" && !isRunUnderWay(run)) return ["unknown", "Waiting"];
+  const isCancelled = state === "stopped" && stoppedBy !== null && hosts.every(({ phase }) => phase !== "failed");
+  return isCancelled ? ["warning", "Stopped"] : runTexts[state];
+}
 
 export function RunPanel({ run }: { readonly run: UpdateRun }) {
   const { state, why, requestedBy, requestedAt, hosts, leftOut = [] } = run;
-  const [status, text] = runTexts[state];
+  const [status, text] = statusOf(run);
+  const note = why ?? runNoteOf(run);
   const done = hosts.filter(({ phase }) => phase === "done").length;
-  const ratio = hosts.reduce((sum, host) => sum + progressOf(host), 0) / hosts.length;
+  const ratio = runProgressOf(run) ?? 0;
   return (
     <Panel
-      title={isOpen(run) ? "Current update" : "Last update"}
+      title={isRunOpen(run) ? "Current update" : "Last update"}
       beside={
         <>
           <StateLabel status={status}>{text}</StateLabel> Started by {requestedBy} <Age at={requestedAt} />
         </>
       }
     >
-      {isOpen(run) && (
+      {isRunOpen(run) && (
         <div className="tl-progress">
           <progress aria-label="Host updates" max={1} value={ratio} />
           <span className="tl-number">{percent(ratio)}</span>
@@ -48,7 +56,7 @@ export function RunPanel({ run }: { readonly run: UpdateRun }) {
           </span>
         </div>
       )}
-      {why !== null && <p className="tl-updates__note">{sentence(why)}</p>}
+      {note !== null && <p className="tl-updates__note">{sentence(note)}</p>}
       {state !== "completed" && <Actions run={run} />}
       <DataTable caption="Updated hosts" rows={hosts} keyOf={({ host }) => host} columns={columns} />
       {leftOut.map((one) => (
@@ -74,7 +82,7 @@ function Actions({ run }: { readonly run: UpdateRun }) {
           Continue
         </ActButton>
       )}
-      {isOpen(run) && (
+      {isRunOpen(run) && (
         <ActButton
           needs="operator"
           variant="secondary"
@@ -89,38 +97,11 @@ function Actions({ run }: { readonly run: UpdateRun }) {
   );
 }
 
-/** The phases of a host in their order. */
-const steps: readonly UpdatePhase[] = [
-  "waiting",
-  "preparing",
-  "emptying",
-  "installing",
-  "rebooting",
-  "checking",
-  "returning",
-  "done",
-];
-
-const progressOf = ({ phase, failedIn }: UpdatedHost): number =>
-  Math.max(0, steps.indexOf(phase === "failed" ? (failedIn ?? "waiting") : phase) - 1) / (steps.length - 2);
-
-const phaseTexts: Readonly<Record<UpdatePhase, string>> = {
-  waiting: "Waiting",
-  preparing: "Checking for updates",
-  emptying: "Migrating VMs",
-  installing: "Installing updates",
-  rebooting: "Rebooting",
-  checking: "Checking the host",
-  returning: "Returning VMs",
-  done: "Done",
-  failed: "Failed",
-};
-
 const phaseStatuses: Partial<Readonly<Record<UpdatePhase, Status>>> = { done: "success", failed: "danger" };
 
 function Phase({ of: { host, phase } }: { readonly of: UpdatedHost }) {
   const status = phase === "waiting" ? undefined : (phaseStatuses[phase] ?? "info");
-  const label = <StateLabel status={status}>{phaseTexts[phase]}</StateLabel>;
+  const label = <StateLabel status={status}>{updatePhaseTexts[phase]}</StateLabel>;
   const hasMigrations = phase === "emptying" || phase === "returning";
   return hasMigrations ? <ScreenLink to={`/hosts/${encodeURIComponent(host)}/maintenance`}>{label}</ScreenLink> : label;
 }

@@ -4,7 +4,6 @@ import { commandLine } from "@trunkline/model";
 import type { HostUpdates, PlannedHostUpdate, UpdateOptions } from "@trunkline/model";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
-import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import type { Status } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -29,6 +28,7 @@ export function StartDialog({ close }: { readonly close: () => void }) {
   const [returnTo, setReturnTo] = useState<UpdateOptions["return"]>("home");
   const [atOnce, setAtOnce] = useState<keyof typeof atOnces>("1");
   const [acceptLicenses, setAcceptLicenses] = useState(false);
+  const [isNow, setNow] = useState(false);
   /** undefined: all hosts without a problem. */
   const [selected, setSelected] = useState<ReadonlySet<string>>();
   const planned = { reboot, return: returnTo, ...(acceptLicenses && { acceptLicenses }) };
@@ -39,13 +39,20 @@ export function StartDialog({ close }: { readonly close: () => void }) {
   const due = plan.data?.hosts.filter(({ isDue }) => isDue) ?? [];
   const chosen = due.filter(({ host, problems }) => selected?.has(host) ?? problems.length === 0);
   const hosts = chosen.map(({ host }) => host);
-  const body = { hosts, ...planned, pause: pause === "none" ? undefined : pause, atOnce: Number(atOnce) };
+  const body = {
+    hosts,
+    ...planned,
+    pause: pause === "none" ? undefined : pause,
+    atOnce: Number(atOnce),
+    ...(isNow && { now: true }),
+  };
   const options = {
     "--reboot": reboot !== "needed" && reboot,
     "--pause": pause !== "none" && pause,
     "--return": returnTo !== "home" && returnTo,
     "--at-once": atOnce !== "1" && atOnce,
     "--accept-licenses": acceptLicenses,
+    "--now": isNow,
   };
   const command = commandLine`trunkline host update run ${hosts} ${options}`;
   const totalMs = chosen.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0);
@@ -58,6 +65,7 @@ export function StartDialog({ close }: { readonly close: () => void }) {
       needs="operator"
       isDisabled={hosts.length === 0}
       isPending={start.isPending}
+      error={start.error}
       onAct={() => start.mutate({ body }, { onSuccess: close })}
       close={close}
     >
@@ -96,17 +104,24 @@ export function StartDialog({ close }: { readonly close: () => void }) {
           onChange={(_, isChecked) => setAcceptLicenses(isChecked)}
         />
       )}
+      {plan.data?.closedWindow !== undefined && (
+        <Checkbox
+          id="updates-now"
+          label="Start now, outside the update window"
+          isChecked={isNow}
+          onChange={(_, isChecked) => setNow(isChecked)}
+        />
+      )}
       {hosts.length > 0 && (
         <>
           <p role="status">
             Duration: {atOnce === "1" ? "about" : "at most about"} {roughly(totalMs)}
             {pause !== "none" && hosts.length > 1 && ", plus the pauses"}.
-            {plan.data?.closedWindow !== undefined && ` The run waits first: ${plan.data.closedWindow}.`}
+            {plan.data?.closedWindow !== undefined && !isNow && ` The run waits first: ${plan.data.closedWindow}.`}
           </p>
           <CodeLine text={command} curl={curlOf("updates.create", { body })} />
         </>
       )}
-      <ErrorAlert error={start.error} />
     </Dialog>
   );
 }

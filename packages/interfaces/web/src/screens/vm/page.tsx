@@ -31,6 +31,7 @@ import { CockpitLink } from "../../hosts/cockpit-link.tsx";
 import { TargetTable } from "../../moves/target-table.tsx";
 import { cpuControlText } from "../../show/cpu-control-text.ts";
 import { Peers } from "./peers.tsx";
+import { CurrentTask } from "../../tasks/current-task.tsx";
 
 interface TargetsProps {
   readonly vm: VmId;
@@ -63,14 +64,14 @@ function Targets({ vm, name, source, isOff }: TargetsProps) {
 export function Page() {
   const id = useVmParam();
   const vm = useAnswer("vms.show", { params: { id } });
-  const isManaged = vm.data?.copies[0]?.allows !== undefined;
+  const isManaged = vm.data?.vm.allows !== undefined;
   const hasDetails = vm.data !== undefined && !isManaged;
   const details = useAnswer("vms.details", { params: { id } }, { everyMs: limits.slowRefreshMs, enabled: hasDetails });
   const rules = useAnswer("rules.list", {}, { everyMs: limits.slowRefreshMs });
   const span = spanOf(useAddress());
   const loads = useAnswer("vms.loads", { params: { id }, query: { span } }, { everyMs: limits.chartRefreshMs });
   const pools = useAnswer("pools.list", {}, { everyMs: limits.slowRefreshMs });
-  const first = vm.data?.copies.find(({ power }) => power !== "shutoff") ?? vm.data?.copies[0];
+  const first = vm.data?.vm;
   // The address can have the name of the VM instead of its UUID.
   const isThis = (member: { readonly id: VmId }): boolean => member.id === (first?.id ?? id);
   return (
@@ -79,17 +80,17 @@ export function Page() {
         {first !== undefined && !isManaged && <CockpitLink host={first.host} vm={first.name} />}
         {first !== undefined && <VmActions vm={first} />}
       </ScreenHead>
+      {first !== undefined && <CurrentTask task={first.activity.task} />}
       {first !== undefined && <ObjectAlarms of={first} />}
       {first !== undefined && <PlacementLine vm={first} />}
       <AnswerView answer={vm} name="VM">
-        {({ copies }) => (
+        {({ vm: current, strayCopies }) => (
           <Stack>
             <Panels>
-              {" "}
-              {copies.map((copy) => (
+              {[current, ...strayCopies].map((copy) => (
                 <Panel
                   key={copy.host}
-                  title={copies.length > 1 ? `Copy on ${copy.host}` : "Summary"}
+                  title={strayCopies.length > 0 ? `Copy on ${copy.host}` : "Summary"}
                   beside={<Age at={copy.observedAt} />}
                 >
                   <Facts rows={factsOf(copy)} />
@@ -97,7 +98,6 @@ export function Page() {
               ))}
               {!isManaged && <Guest details={details} />}
               <Stack>
-                {" "}
                 <Panel title="Placement rules">
                   <AnswerView answer={rules} name="rules">
                     {({ items }) => <OwnRules rules={items.filter(({ rule }) => rule.vms.some(isThis))} />}

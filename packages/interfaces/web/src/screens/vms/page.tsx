@@ -18,7 +18,7 @@ import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { RowMenu } from "../../table/row-menu.tsx";
-import { BulkProgress } from "../../vms/bulk-progress.tsx";
+import { GroupProgress } from "../../tasks/group-progress.tsx";
 import { useRowLimit } from "../../table/use-row-limit.ts";
 import { MoveButton } from "../../vms/move-button.tsx";
 import { PowerDialog } from "../../vms/power-dialog.tsx";
@@ -95,7 +95,7 @@ export function Page() {
         {hosts.data?.items.some(({ manager }) => manager === undefined) !== false && <PowerMenu vms={selected} />}
         <MoveButton vms={selected} />
       </ScreenHead>
-      <BulkProgress />
+      <GroupProgress />
       <search className="tl-filters" ref={filterBar}>
         <SearchInput
           aria-label="Filter by name, IP address, MAC address or UUID"
