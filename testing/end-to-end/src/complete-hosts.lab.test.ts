@@ -115,7 +115,8 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
     expect([await placesOf("web1"), await hosts.answers(web1)]).toEqual([["kvm2"], true]);
   });
 
-  test("a relay compresses memory and a local disk while AppArmor confines QEMU", async () => {
+  test("the relay encrypts memory and a local disk while AppArmor confines QEMU, and the clocks differ by a day", async () => {
+    await change("kvm2", "date -s '-1 day'", "date -s '+1 day'");
     const image = "/var/lib/libvirt/images/local.raw";
     for (const host of hosts.lab.topology.hosts)
       await hosts.lab.on(host, "virsh pool-create-as local dir --target /var/lib/libvirt/images");
@@ -124,24 +125,16 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
       `seq 2000000 >${image}; truncate -s 32M ${image}; virsh "attach-disk db1 ${image} vdz --config; destroy db1; start db1"`,
     );
     expect(await hosts.answers("10.91.120.52")).toBe(true);
-    const { json } = await admin.runs(
-      "migrate",
-      "db1",
-      "--to",
-      "kvm2",
-      "--transport",
-      "relay",
-      "--copy-storage",
-      "full",
-      "--json",
-    );
-    const { outcome, evidence, predicted } = json as MoveReport;
-    expect([outcome, predicted?.transport?.kind, evidence.filter(({ rule }) => rule === "transport")]).toEqual([
+    const { json } = await admin.runs("migrate", "db1", "--to", "kvm2", "--copy-storage", "full", "--json");
+    const { outcome, evidence, measured } = json as MoveReport;
+    expect([outcome, measured?.encryption, evidence.filter(({ rule }) => rule === "transport")]).toEqual([
       "completed",
       "relay",
       [],
     ]);
     expect(await hosts.lab.on("kvm2", `cksum ${image}`)).toBe(await hosts.lab.on("kvm1", `cksum ${image}`));
+    for (const host of hosts.lab.topology.hosts)
+      expect(await hosts.lab.on(host, "stat -c %a /run/libvirt/relay")).toContain("3733");
     expect(await hosts.lab.on("kvm2", "virsh dominfo db1")).toMatch(/apparmor[^]*enforcing/);
   });
 

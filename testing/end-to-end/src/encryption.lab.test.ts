@@ -35,7 +35,7 @@ async function move(target: string, ...options: string[]): Promise<MoveReport> {
   return json as MoveReport;
 }
 
-/** Captures the start of the stream on the source's uplink. The last migration port gets the test of the path. */
+/** Captures the start of the stream on the source's uplink. */
 async function captured(source: string, work: () => Promise<void>): Promise<string> {
   const file = join(folder, "memory.pcap");
   const listen = ["tcpdump", "-i", "up0", "-U", "-c", "300", "-w", file, "vlan 20 and tcp dst portrange 49152-49214"];
@@ -62,22 +62,22 @@ const clientHello = /16030[1-3].{4}01.{6}0303/;
 const hasHandshake = (traffic: string): boolean => clientHello.test(Buffer.from(traffic, "latin1").toString("hex"));
 
 describe("the migration stream", () => {
-  it("is not encrypted by default", async () => {
+  it("is not encrypted with --tls off", async () => {
     const { source, target } = await currentHosts();
     let report: MoveReport | undefined;
     const traffic = await captured(source, async () => {
       // Compression would hide the first bytes.
-      report = await move(target, "--transport", "plain");
+      report = await move(target, "--tls", "off", "--transport", "plain");
     });
     expect([report?.outcome, report === undefined ? undefined : evidenceOf(report)]).toEqual(["completed", undefined]);
     expect([traffic.includes(magic), hasHandshake(traffic)]).toEqual([true, false]);
   });
 
-  it("is encrypted with TLS if this is required", async () => {
+  it("is encrypted by QEMU on request", async () => {
     const { source, target } = await currentHosts();
     let report: MoveReport | undefined;
     const traffic = await captured(source, async () => {
-      report = await move(target, "--tls", "required");
+      report = await move(target, "--tls", "certificates");
     });
     expect([report?.outcome, report?.runsOn, report?.failure]).toEqual(["completed", target, null]);
     expect(report === undefined ? undefined : evidenceOf(report)).toMatchObject({ severity: "pass" });
@@ -88,7 +88,7 @@ describe("the migration stream", () => {
   it("is not sent to a host whose certificate has another name; the VM stays, and the report contains the reason", async () => {
     const { source, target } = await currentHosts();
     await lab.issueCertificate(target, { name: "stranger", days: 1 });
-    const report = await move(target, "--tls", "required");
+    const report = await move(target, "--tls", "certificates");
     expect([report.outcome, report.runsOn]).toEqual(["failed", source]);
     expect(report.failure?.message).toMatch(/certificate/i);
     expect(await lab.guestStatus("vm1", { verify: true })).toMatchObject({ memoryErrors: 0, diskVerifyErrors: 0 });
@@ -97,23 +97,22 @@ describe("the migration stream", () => {
   it("is not sent to a host whose certificate has expired", async () => {
     const { source, target } = await currentHosts();
     await lab.issueCertificate(target, { name: target, days: -1 });
-    const report = await move(target, "--tls", "required");
+    const report = await move(target, "--tls", "certificates");
     expect([report.outcome, report.runsOn]).toEqual(["failed", source]);
     expect(report.failure?.message).toMatch(/certificate|expired/i);
     await lab.issueCertificate(target, { name: target, days: 1 });
   });
 
-  it("is not encrypted for a host without certificates if encryption is optional, and the report contains a warning", async () => {
+  it("needs no certificates on the hosts, unless QEMU must encrypt", async () => {
     const { source, target } = await currentHosts();
     const host = lab.plan.hosts.find(({ node }) => node.name === target);
     const pki = join(host?.node.folder ?? "", "etc/pki");
     renameSync(pki, `${pki}.away`);
     try {
-      const refused = await move(target, "--tls", "required");
+      const refused = await move(target, "--tls", "certificates");
       expect([refused.outcome, refused.runsOn]).toEqual(["failed", source]);
-      const report = await move(target, "--tls", "opportunistic");
-      expect([report.outcome, report.runsOn]).toEqual(["completed", target]);
-      expect(evidenceOf(report)).toMatchObject({ severity: "warn" });
+      const report = await move(target, "--tls", "required");
+      expect([report.outcome, report.measured?.encryption]).toEqual(["completed", "relay"]);
     } finally {
       renameSync(`${pki}.away`, pki);
     }

@@ -93,14 +93,19 @@ it("a first migration finds a slow link behind fast cards, and compresses for it
   const before = await content();
   const { outcome, predicted, measured } = await migrate("app1", target, "--state", join(folder, "fresh"));
   expect([outcome, await content()]).toEqual(["completed", before]);
-  expect(predicted?.transport?.reason).toContain("is the bottleneck, and both hosts have idle processors");
-  expect(Number(/(\d+) Mbit\/s \(measured\)/.exec(predicted?.basis ?? "")?.[1]) / 96).toBeCloseTo(1, 0);
-  expect(measured?.savedByCompressionMs).toBeGreaterThan(0);
+  const { firstRoundBytes = 0, compressedBytes = Infinity } = measured?.copy ?? {};
+  expect([predicted?.transport?.kind, firstRoundBytes / compressedBytes > 1.2]).toEqual(["relay", true]);
 });
 
-it("compresses inside TLS", async () => {
+it("lets QEMU compress inside its own TLS", async () => {
   const before = await content();
-  const { outcome, evidence, measured } = await migrate("app1", (await places()).target, ...zstd, "--tls", "required");
+  const { outcome, evidence, measured } = await migrate(
+    "app1",
+    (await places()).target,
+    ...zstd,
+    "--tls",
+    "certificates",
+  );
   expect([outcome, await content()]).toEqual(["completed", before]);
   expect(evidence).toContainEqual(expect.objectContaining({ rule: "stream-encrypted", severity: "pass" }));
   expect(measured?.copy?.compressedBytes).toBeLessThan((measured?.copy?.firstRoundBytes ?? 0) / 1.5);
@@ -112,7 +117,14 @@ it.each(["plain", "parallel", "zero-copy"])("migrates with %s after a compressed
   const before = await content();
   const cancelled = await migrate("app1", target, ...zstd, ...rate, "--deadline", "3");
   expect([cancelled.failure?.code, cancelled.runsOn]).toEqual(["move.deadline", source]);
-  const { outcome, failure, predicted, measured } = await migrate("app1", target, "--transport", kind);
+  const { outcome, failure, predicted, measured } = await migrate(
+    "app1",
+    target,
+    "--transport",
+    kind,
+    "--tls",
+    kind === "zero-copy" ? "off" : "required",
+  );
   expect([outcome, failure, predicted?.transport?.kind, await content()]).toEqual(["completed", null, kind, before]);
   expect(measured?.bytesSent).toBeGreaterThan(190 * MiB);
 });
@@ -125,20 +137,23 @@ it("compresses for a host with libvirt 9.0 only by a relay", async () => {
   expect(predicted?.transport).toMatchObject({ kind: "relay" });
 });
 
-it("lets QEMU 10.0 compress only on request, and then warns", async () => {
+it("lets QEMU 10.0 compress only on request, and warns if no relay protects it", async () => {
   const { target } = await places();
   const chosen = await migrate("app1", target, "--dry-run", ...rate);
-  expect(chosen.predicted?.transport?.kind).toMatch(/^(plain|relay)$/);
-  const { checks } = await migrate("app1", target, "--dry-run", ...zstd);
-  expect(checks).toContainEqual(expect.objectContaining({ rule: "parallel-failure", severity: "warn" }));
+  expect(chosen.predicted?.transport?.kind).toBe("relay");
+  const warns = async (...options: readonly string[]): Promise<boolean> =>
+    (await migrate("app1", target, "--dry-run", ...zstd, ...options)).checks.some(
+      ({ rule }) => rule === "parallel-failure",
+    );
+  expect([await warns(), await warns("--tls", "off")]).toEqual([false, true]);
 });
 
 const on = async (host: string, script: string): Promise<string> =>
   await run([...lab.machineCommand(host), "sh", "-ec", script]);
 
-it("refuses a relay with TLS, and leaves neither a process nor a rate limit after a cancellation", async () => {
+it("refuses a relay with QEMU's TLS, and leaves neither a process nor a rate limit after a cancellation", async () => {
   const { source, target } = await places();
-  expect((await migrate("app1", target, ...relay, "--tls", "required")).outcome).toBe("refused");
+  expect((await migrate("app1", target, ...relay, "--tls", "certificates")).outcome).toBe("refused");
   const limit = await on(source, "virsh migrate-getspeed app1");
   const { failure, runsOn } = await migrate("app1", target, ...relay, ...rate, "--deadline", "3");
   expect([failure?.code, runsOn, await on(source, "virsh migrate-getspeed app1")]).toEqual([
@@ -149,14 +164,19 @@ it("refuses a relay with TLS, and leaves neither a process nor a rate limit afte
   for (const host of [source, target]) expect(await lab.programPids(host, "app1", "relay")).toEqual([]);
 });
 
-it("migrates without a relay if a host has no Python", async () => {
-  const { target } = await places();
+it("migrates from a host without Python only in a way that the user has allowed", async () => {
+  const { source, target } = await places();
   await on(target, "mv /usr/bin/python3 /usr/bin/hidden; ln -s false /usr/bin/python3");
   onTestFinished(async () => void (await on(target, "mv /usr/bin/hidden /usr/bin/python3")));
-  const { checks } = await migrate("app1", target, "--dry-run", ...relay);
-  expect(checks.find(({ rule }) => rule === "transport")?.message).toContain(`${target} cannot run the relay`);
-  const { outcome, predicted } = await migrate("app1", target, "--rate", "600M");
-  expect([outcome, predicted?.transport?.reason]).toEqual(["completed", expect.not.stringContaining("bottleneck")]);
+  const refused = await migrate("app1", target);
+  const { message, fix } = refused.checks.find(({ rule }) => rule === "stream-encrypted") ?? {};
+  expect([refused.outcome, `${message} ${fix}`]).toEqual([
+    "refused",
+    expect.stringMatching(`${target} cannot run the relay.*--tls off`),
+  ]);
+  const byQemu = await migrate("app1", target, "--tls", "required");
+  const clear = await migrate("app1", source, "--tls", "off");
+  expect([byQemu.measured?.encryption, clear.measured?.encryption]).toEqual(["qemu", "none"]);
 });
 
 it("a relay copies a disk while the guest writes to it", async () => {

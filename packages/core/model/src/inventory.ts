@@ -91,7 +91,7 @@ export interface MigrationEndpoint extends Omit<MigrationInterface, "address"> {
   /** These two replace the settings of the cluster for migrations from and to this host. */
   readonly connections?: number;
   readonly maxDowntimeMs?: number;
-  /** Encryption of migration traffic. Default: `off`. */
+  /** The least encryption of migrations to and from the host. Default: that of the cluster. */
   readonly tls?: StreamSecurity;
   /** The name in the host's certificate, if it is neither the address nor the host's name in the inventory. */
   readonly certificateName?: string;

@@ -17,6 +17,7 @@ import type {
   CpuDefinition,
   DirtySample,
   DiskBacking,
+  Encryption,
   DomainState,
   GuestSigns,
   GuestSupport,
@@ -350,7 +351,7 @@ export interface TransferOptions
     Pick<TransferBounds, "maxRateBps">,
     Pick<
       TransferPlan,
-      "autoConverge" | "compress" | "connections" | "transport" | "targetAddress" | "isBehindNat" | "linkBps"
+      "autoConverge" | "compress" | "connections" | "transport" | "targetAddress" | "isBehindNat" | "linkBps" | "ports"
     > {
   readonly vm: VmId;
   readonly vmName: string;
@@ -362,7 +363,9 @@ export interface TransferOptions
   readonly targetPeerUri?: string;
   /** Changes of the running and the stored definition. The target never has a definition without them. */
   readonly renames?: Renames | undefined;
-  /** Encryption of the stream. Default: unencrypted. */
+  /** Memory and disks go through the relay, which compresses them if it is the `transport`. Absent: QEMU sends them itself. */
+  readonly relay?: { readonly encrypts: boolean };
+  /** QEMU's own TLS, with the certificates of the hosts. */
   readonly tls?: StreamEncryption;
   /** Disks that are copied before memory. All other disks are on shared storage. */
   readonly disks?: {
@@ -416,11 +419,8 @@ export interface Transfer {
   finish(signal: AbortSignal): Promise<void>;
   confirm(signal: AbortSignal): Promise<void>;
   performPeerToPeer(signal: AbortSignal): Promise<void>;
-  /**
-   * Whether the stream is encrypted. Known after the copy has started. `why` explains a stream that is unencrypted
-   * although encryption was requested.
-   */
-  encryption(): { readonly isEncrypted: boolean; readonly why?: string };
+  /** Known after the copy has started. `why` explains a stream that is unencrypted although encryption was requested. */
+  encryption(): { readonly by: Encryption; readonly why?: string | undefined };
   /** Why the memory travels without the requested `transport`. Missing or undefined: it is used. */
   transportProblem?(): string | undefined;
   /** Why the source has a shell but no guard. Missing or undefined: there is no such problem. */

@@ -1,6 +1,6 @@
 /** All ports of a controller. They can lead to libvirt, a lab or a simulator. */
 import type { Fabric, Observation } from "@trunkline/fabric";
-import type { PartTimes, PathTest } from "@trunkline/migration";
+import type { PartTimes } from "@trunkline/migration";
 import type { HostName, Inventory, InventoryHost, MoveId, Renames, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
 import type { DeviceSetup } from "./device-setup.ts";
@@ -64,14 +64,6 @@ export interface RelayedImage {
   readonly onProgress: (ratio: number) => void;
 }
 
-export interface PathTestOrder {
-  /** Where the target listens for the test. No migration may use the port. */
-  readonly address: string;
-  readonly port: number;
-  readonly maxRateBps?: number | undefined;
-  readonly roundTripMs?: number | undefined;
-}
-
 export interface CopiedImage {
   /** @throws host.failed if the old image has changed since the copy began; host.unreachable. */
   requireUnchanged(signal: AbortSignal): Promise<void>;
@@ -120,11 +112,6 @@ export interface World extends HostPorts, ManagedView {
   copyImage?(source: HostName, target: HostName, order: RelayedImage, signal: AbortSignal): Promise<CopiedImage>;
   /** Measures the speed of `copyImage` with a part of this image. @throws as `copyImage`. */
   timeImageCopy?(source: HostName, path: string, signal: AbortSignal): Promise<PartTimes>;
-  /**
-   * Sends data over the path of a migration for a moment. Success also proves that both hosts can run a relay.
-   * @throws host.failed.
-   */
-  testPath?(source: HostName, target: HostName, order: PathTestOrder, signal: AbortSignal): Promise<PathTest>;
   /** Starts the guard of a transfer on trial. @returns why the host cannot run it. @throws host.unreachable. */
   guardLack?(source: HostName, vmName: string, signal: AbortSignal): Promise<string | undefined>;
   /** @returns the reason if the hosts cannot hand frames over. */

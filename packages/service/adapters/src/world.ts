@@ -30,7 +30,6 @@ import { vantagePointsOf } from "./probe/vantage-points.ts";
 import { physicalSwitches } from "./physical-switch/physical-switches.ts";
 import { ProgramSessions } from "./host-programs/program-sessions.ts";
 import { Relay } from "./relay/relay.ts";
-import { testPath } from "./relay/test-path.ts";
 import type { HostShell } from "./shell/host-shell.ts";
 import { shellSoftware } from "./software/shell-software.ts";
 import { DeclaredShells } from "./ssh/declared-shells.ts";
@@ -47,7 +46,6 @@ import { ownMachine } from "./system/own-machine.ts";
 import { systemClock } from "./system/system-clock.ts";
 import { machineIdOf } from "./system/machine-id.ts";
 import { systemRandom } from "./system/system-random.ts";
-import { noShell } from "@trunkline/ports";
 
 export function realWorld(declared: Inventory, stateFolder?: string, { isCommand = false } = {}): World {
   const accounts = stateFolder === undefined ? undefined : new PowerAccounts(stateFolder);
@@ -130,7 +128,7 @@ export function realWorld(declared: Inventory, stateFolder?: string, { isCommand
     const [from, to] = [programHost(source), programHost(target)];
     if (from === undefined || to === undefined) return undefined;
     const relay = new Relay(from, to, options);
-    hypervisors.get(source)?.sendsThrough(options.vm, relay);
+    if (relay.compresses) hypervisors.get(source)?.sendsThrough(options.vm, relay);
     return relay;
   };
   const startGuard = (source: HostName, vmName: string): SwitchOverGuard | undefined => {
@@ -208,11 +206,6 @@ export function realWorld(declared: Inventory, stateFolder?: string, { isCommand
         relay: () => startRelay(source, target, options),
         guard: () => startGuard(source, options.vmName),
       }),
-    testPath: async (source, target, order, signal) => {
-      const [from, to] = [programHost(source), programHost(target)];
-      if (from === undefined || to === undefined) throw new TrunklineError("host.failed", noShell);
-      return await testPath(from, to, order, signal);
-    },
     guardLack: async (source, vmName, signal) =>
       await onHost(source, signal, async ({ connection }) => {
         const guard = startGuard(source, vmName);

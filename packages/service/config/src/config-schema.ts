@@ -125,10 +125,10 @@ export const configSchema = z
     migration: z
       .strictObject({
         tls: z
-          .enum(["off", "opportunistic", "required"])
-          .default("off")
+          .enum(["on", "off", "opportunistic", "required", "certificates"])
+          .default("on")
           .describe(
-            "Encryption of all live migrations between libvirt hosts. Hosts and single migrations can only be stricter. Needs certificates on the hosts.",
+            "Encryption of migrations between libvirt hosts. With `on`, a host or a single migration can turn it off. With the other values, they can only be stricter.",
           ),
         connections: whole(
           0,

@@ -613,6 +613,7 @@ export class Service implements ControlPlane {
       observe: async (signal) => await cluster.observe(signal),
       descriptions: this.fabric.known.descriptions,
       settings: options.network ?? noSampling,
+      migration: options.migration,
       migrations: () => unfinished.admitted(),
     });
     this.traffic = new TrafficLoop({

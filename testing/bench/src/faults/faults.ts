@@ -83,12 +83,14 @@ async function killQemu({ lab, vm }: FaultContext, host: string): Promise<void> 
 }
 
 function signalRelay({ relayPids }: FaultContext, host: string, signal: NodeJS.Signals): boolean {
-  const [pid] = relayPids.get(host) ?? [];
-  try {
-    return pid !== undefined && process.kill(pid, signal);
-  } catch {
-    return false;
-  }
+  const hit = (relayPids.get(host) ?? []).filter((pid) => {
+    try {
+      return process.kill(pid, signal);
+    } catch {
+      return false;
+    }
+  });
+  return hit.length > 0;
 }
 
 async function killLibvirtd({ lab, signal }: FaultContext, host: string): Promise<() => Promise<void>> {

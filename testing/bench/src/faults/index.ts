@@ -70,7 +70,7 @@ const transportOf = ({ transport }: BenchOptions["args"]): CaseContext["transpor
 const casesOf = (some: readonly Fault[], during: readonly Phase[]): readonly FaultCase[] =>
   during.flatMap((phase) => some.map((fault): FaultCase => [fault, phase]));
 
-/** Post-copy never uses a relay. The cases with a local disk come last, because the VM keeps the disk. */
+/** The cases with a local disk come last, because the VM keeps the disk. */
 const relayCases: readonly FaultCase[] = [
   ...casesOf([...faults, ...relayFaults], ["preparing", "copying", "switching"]),
   ...casesOf(relayFaults, ["copying", "switching"]).map(([fault, phase]): FaultCase => [fault, phase, "disk"]),

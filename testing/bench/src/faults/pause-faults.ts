@@ -9,7 +9,7 @@ export interface Scene {
   readonly target: string;
   readonly command: Running;
   /** Found during the copy, because a search takes longer than a last pass. */
-  readonly pids: Readonly<Record<"qemu" | "libvirtd" | "guard", readonly number[]>>;
+  readonly pids: Readonly<Record<"qemu" | "libvirtd" | "guard" | "sender" | "receiver", readonly number[]>>;
 }
 
 type Repair = () => Promise<unknown>;
@@ -19,7 +19,7 @@ export interface PauseCase {
   /** `finish`: the target has the permit, and has begun to start the guest. */
   readonly moment: "copy" | "last pass" | "finish";
   readonly inject: (scene: Scene) => Repair | Promise<Repair>;
-  readonly variant?: "relay" | "TLS" | "post-copy" | "disk";
+  readonly variant?: "relay" | "parallel" | "clear text" | "TLS" | "post-copy" | "disk";
   /** `guarded`, the default: the pause ends within 5 s. `completes`: the VM must arrive. `decided`: it runs once after the repair. */
   readonly promise?: "completes" | "decided";
 }
@@ -97,7 +97,12 @@ export const pauseCases: readonly PauseCase[] = [
   { fault: "command killed", moment: "finish", inject: toCommand("SIGKILL"), promise: "decided" },
   { fault: "guard killed", moment: "last pass", inject: toProcess("guard", "SIGKILL"), promise: "decided" },
   { fault: "guard stopped", moment: "last pass", inject: toProcess("guard", "SIGSTOP"), promise: "decided" },
+  { fault: "relay's sender stopped", moment: "last pass", inject: toProcess("sender", "SIGSTOP") },
+  { fault: "relay's receiver stopped", moment: "last pass", inject: toProcess("receiver", "SIGSTOP") },
+  { fault: "relay's sender killed", moment: "last pass", inject: toProcess("sender", "SIGKILL") },
   { ...hangingQemu, variant: "relay" },
+  { ...hangingQemu, variant: "parallel" },
+  { ...hangingQemu, variant: "clear text" },
   { ...hangingQemu, variant: "TLS" },
   { ...hangingDaemon, variant: "post-copy" },
   { ...stoppedCommand, variant: "post-copy" },

@@ -21,7 +21,9 @@ const limitS = 5;
 
 const variantOptions = {
   relay: ["--transport", "relay"],
-  TLS: ["--tls", "required"],
+  parallel: ["--connections", "3"],
+  "clear text": ["--tls", "off"],
+  TLS: ["--tls", "certificates"],
   "post-copy": ["--mode", "postcopy"],
   disk: ["--copy-storage", "full"],
 } as const;
@@ -130,8 +132,13 @@ async function runCase(
   );
   try {
     const isCopying = await Promise.race([events.next(`${source} round`), command.ended.then(() => false)]);
-    const [qemu, guard] = await Promise.all([lab.qemuPids(target, vm), lab.programPids(source, vm, "guard")]);
-    const pids = { qemu, guard, libvirtd: [lab.libvirtdPid(target) ?? []].flat() };
+    const [qemu, guard, sender, receiver] = await Promise.all([
+      lab.qemuPids(target, vm),
+      lab.programPids(source, vm, "guard"),
+      lab.programPids(source, vm, "relay"),
+      lab.programPids(target, vm, "relay"),
+    ]);
+    const pids = { qemu, guard, sender, receiver, libvirtd: [lab.libvirtdPid(target) ?? []].flat() };
     const moment = { copy: `${source} round`, "last pass": `${source} suspended`, finish: `${target} defined` }[
       one.moment
     ];

@@ -13,6 +13,9 @@ const dataPort = 7002;
 /** Measured size of a row of the table `orders` with its index. */
 const bytesPerRow = 190;
 
+/** The rest is for the guest's kernel and programs, and for the buffers of the connection that fills it. */
+export const contentBytes = (memoryMiB: number): number => Math.round(memoryMiB * 0.9 - 160) * 2 ** 20;
+
 export class GuestMemory {
   readonly #lab: Lab;
   readonly #vm: string;

@@ -14,7 +14,7 @@ import type { Bar, BenchOptions, BenchResult } from "../bench-result.ts";
 import { numberOf } from "../number-of.ts";
 import { quantile, ratios } from "../paired.ts";
 import { tableOf } from "../table.ts";
-import { GuestMemory, memoryKinds } from "./guest-memory.ts";
+import { GuestMemory, contentBytes, memoryKinds } from "./guest-memory.ts";
 import type { MemoryKind } from "./guest-memory.ts";
 import { LocalDisk, localTarget } from "./local-disk.ts";
 import { TestBed, releaseOf, withHosts } from "./test-bed.ts";
@@ -48,8 +48,6 @@ const parallel = ["--parallel", "--parallel-connections", "2"];
 const zstd = [...parallel, "--compressed", "--comp-methods", "zstd"];
 const usualRates = [250e6, 1e9, undefined];
 const MiB = 1024 * 1024;
-/** The rest is for the guest's kernel and programs, and for the buffers of the connection that fills it. */
-const contentBytes = (memoryMiB: number): number => Math.round(memoryMiB * 0.9 - 160) * MiB;
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
   const { quick, args } = options;

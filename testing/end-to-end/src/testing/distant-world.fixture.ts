@@ -69,7 +69,7 @@ class Line {
       void this.call(target, "", []).catch(() => undefined);
     };
     const known: Immediate<Transfer> = {
-      encryption: () => ({ isEncrypted: false }),
+      encryption: () => ({ by: "none" }),
       transportProblem: () => undefined,
       guardProblem: () => undefined,
       relayedBytes: () => undefined,

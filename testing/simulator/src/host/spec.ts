@@ -60,8 +60,9 @@ export interface HostSpec {
   /** TCP ports to which another machine is connected, besides that of ssh. */
   readonly usedPorts?: readonly number[];
   readonly hidesProcesses?: boolean;
-  /** The host can run the transport `relay`. Default: no. */
+  /** The host runs the guard of the switch-over. Default: no. */
   readonly hasPython?: boolean;
+  readonly lacksRelay?: boolean;
   readonly hasNoShell?: boolean;
   /** The host cannot take part in the test of networks, as without tcpdump. */
   readonly hasNoCapture?: boolean;

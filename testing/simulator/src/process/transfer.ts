@@ -77,8 +77,9 @@ class SimulatedTransfer implements Transfer {
     this.#reached = "begun";
   }
 
-  encryption(): { readonly isEncrypted: boolean } {
-    return { isEncrypted: this.#options.tls !== undefined };
+  encryption(): ReturnType<Transfer["encryption"]> {
+    const { relay, tls } = this.#options;
+    return { by: relay?.encrypts === true ? "relay" : tls === undefined ? "none" : "qemu" };
   }
 
   async prepare(signal: AbortSignal): Promise<void> {

@@ -163,7 +163,10 @@ export interface ImageMount {
 }
 
 export interface StreamFacts {
+  /** True if QEMU itself encrypts. */
   readonly isEncrypted: boolean;
+  /** True if the relay keeps QEMU's connections open after a failure, until the migration is cancelled. */
+  readonly isHeldByRelay?: boolean;
   readonly mayPostCopy: boolean;
   /** True if QEMU uses one connection. False: several connections (multifd). */
   readonly isSingleConnection: boolean;
@@ -190,8 +193,8 @@ export interface MigrationNetworkFacts {
   readonly rateBps?: number;
   /** Whether the firewall lets connections through to the first of libvirt's migration ports. Absent: not tested. */
   readonly isPortOpen?: Known<boolean>;
-  /** An open migration port that libvirt would use last. */
-  readonly sparePort?: number;
+  /** The target's migration ports, if they differ from libvirt's default. */
+  readonly ports?: { readonly first: number; readonly last: number };
   readonly closedPorts?: ClosedPorts;
   /** True if the tested port is from libvirt's default range, because the target's qemu.conf cannot be read. */
   readonly arePortsAssumed?: boolean;

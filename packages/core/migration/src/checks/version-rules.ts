@@ -143,9 +143,9 @@ export const versionRules: readonly VersionRule[] = [
     rule: "parallel-failure",
     // After a failure, libvirt turns QEMU's `multifd` capability off. If QEMU has not cleaned up yet, it aborts.
     releases: [{ end: "source", program: "QEMU", fixedIn: release(11) }],
-    applies: ({ stream }) => stream?.isSingleConnection === false,
+    applies: ({ stream }) => stream?.isSingleConnection === false && stream.isHeldByRelay !== true,
     severity: "warn",
-    problem: "the VM can crash if a compressed or parallel migration fails",
+    problem: "the VM can crash if a migration over several connections fails without the relay, or with --p2p",
     fix: ({ source }) => `use --connections 1 without --transport, or QEMU 11.0 on ${source}`,
     source: "qemu-devel, 20251222114822.327623-1-ppandit@redhat.com: migration: introduce MIGRATION_STATUS_FAILING",
   },

@@ -5,6 +5,7 @@ import type { MoveMode, MoveOptions } from "@trunkline/model";
 import { facts as factsOf, host } from "../checks/facts.fixture.ts";
 import { known } from "../checks/known.ts";
 import { chooseTransport } from "./choose-transport.ts";
+import type { PredictionInput } from "./predict.ts";
 
 const MiB = 1024 * 1024;
 const single = { kind: "plain", connections: 1, reason: "as requested" } as const;
@@ -17,7 +18,7 @@ const chosen = (
   mode: MoveMode,
   dirtyMiBps: number,
   spec: Omit<TransferSpec, "mode" | "transport"> & Pick<MoveOptions, "connections"> = {},
-  path: { readonly windowBps?: number; readonly rateBps?: number; readonly roundTripMs?: number } = {},
+  path: Partial<Pick<PredictionInput, "windowBps" | "rateBps" | "roundTripMs" | "dirtied">> = {},
 ): TransferChoice => {
   const input = {
     memoryInUseBytes: 200 * MiB,
@@ -35,11 +36,19 @@ const chosen = (
   const sourceHost = known(host({ hypervisorVersion: { major: 11, minor: 0, patch: 0 } }));
   const facts = factsOf({ sourceHost, stream: { mayPostCopy, isEncrypted: false, isSingleConnection: true } });
   const options = { ...spec, transport: "plain" } as const;
-  const transport = chooseTransport({ options, facts, input, onPath: [], idle: [] });
+  const transport = chooseTransport({ options, facts, input, policy: "off", idle: [] });
   return chooseTransfer({ mode, ...spec, transport }, "vm1", input);
 };
 
 describe("mode auto", () => {
+  it.each([
+    ["was not measured", [], "unknown"],
+    ["was measured as 0 MiB/s", [{ overMs: 1_000, bytes: MiB / 2 }], "unknown"],
+    ["was measured as 2 MiB/s", [{ overMs: 1_000, bytes: 2.5 * MiB }], "block"],
+  ])("on a very slow link, judges a guest that %s", (_, dirtied, severity) => {
+    expect(chosen("auto", 0, {}, { rateBps: 300e3, dirtied }).check.severity).toBe(severity);
+  });
+
   it("uses plain pre-copy for a quiet guest, with a low first downtime limit", () => {
     const { plan, check } = chosen("auto", 1);
     // If the guest turns out to be busy, it is throttled, so that the copy ends.

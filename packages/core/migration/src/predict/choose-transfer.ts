@@ -11,7 +11,7 @@ import type {
   Prediction,
   TransferPlan,
 } from "@trunkline/model";
-import { samplesAtKeptRates, withHiddenRate, withWorstLong } from "./dirty-samples.ts";
+import { samplesAtKeptRates, showsNoWrites, withHiddenRate, withWorstLong } from "./dirty-samples.ts";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
 import type { ChosenTransport } from "./choose-transport.ts";
 import { predict } from "./predict.ts";
@@ -34,19 +34,21 @@ export function chooseTransfer(
     deadlineMs = Infinity,
     allowPostCopy: isRequested = false,
     postCopyPolicy = "asked",
-    transport: { compression, isImpossible, ...transport },
+    transport: { compression, relayBps, refusal, ...transport },
     compress,
   }: TransferSpec,
   subject: string,
   asked: PredictionInput,
 ): TransferChoice {
   const allowPostCopy = postCopyPolicy === "allowed" || (isRequested && postCopyPolicy === "asked");
-  const maxDowntimeMs = asked.maxDowntimeMs - (compression?.relay?.bufferMs ?? 0);
+  // On a very slow link the buffers take longer than the limit, as QEMU's own socket would.
+  const bufferMs = Math.min(compression?.relay?.bufferMs ?? 0, Math.floor(asked.maxDowntimeMs / 2));
+  const maxDowntimeMs = asked.maxDowntimeMs - bufferMs;
   const downtimeRises = mode === "auto";
   const firstLimitMs = firstDowntimeMs(asked.roundTripMs);
   const { kind, connections } = transport;
-  const isSingle = kind === "plain" || kind === "relay";
-  const input = { ...asked, maxDowntimeMs, downtimeRises, connections, compression };
+  const isSingle = kind === "plain" || (kind === "relay" && connections === 1);
+  const input = { ...asked, maxDowntimeMs, downtimeRises, connections, compression, relayBps };
   const plain = predict(input);
   const throttled = predict({ ...input, autoConverge: defaultThrottle });
   const isBounded = deadlineMs !== Infinity;
@@ -56,6 +58,7 @@ export function chooseTransfer(
     ...(downtimeRises && firstLimitMs > firstDowntimeMs() ? { firstDowntimeMs: firstLimitMs } : {}),
     ...(isSingle ? {} : { connections }),
     ...(kind === "plain" || kind === "parallel" ? {} : { transport: kind }),
+    ...(relayBps === undefined ? {} : { isRelayed: true }),
     ...(compress === true ? { compress } : {}),
     ...(allowPostCopy && isBounded ? { postCopy: "at-deadline" as const } : {}),
   };
@@ -79,10 +82,8 @@ export function chooseTransfer(
     const check = { rule: "convergence", severity, subject, message, fix } as const;
     return { plan: choice.plan, predicted: { ...choice.predicted, transport }, check };
   };
-  if (isImpossible === true) {
-    const refused = judged(choices.precopy, "block", transport.reason, "omit --transport");
-    return { ...refused, check: { ...refused.check, rule: "transport" } };
-  }
+  if (refusal !== undefined)
+    return { ...judged(choices.precopy, "block", refusal.message), check: { ...refusal, severity: "block", subject } };
   if (mode === "postcopy" && postCopyPolicy === "never")
     return judged(
       choices.postcopy,
@@ -116,6 +117,14 @@ export function chooseTransfer(
       "warn",
       `${tooLate(plain, deadlineMs)}; if the guest is slowed down, it finishes in time`,
     );
+  const { dirtied = [] } = input;
+  if (showsNoWrites(dirtied) && !(dirtied.length === 0 ? throttled : plain).converges) {
+    const predicted = {
+      ...predict({ ...input, dirtied: [{ overMs: 1_000, bytes: 0 }] }),
+      verdict: "uncertain",
+    } as const;
+    return judged({ ...withFallback, predicted }, "unknown", tooSlowToMeasure);
+  }
   if (throttled.converges) {
     const doubt = plain.converges ? undefined : throttleDoubt(input);
     if (doubt !== undefined) return judged(choices["auto-converge"], "block", doubt, remedies("auto", "auto-converge"));
@@ -154,6 +163,8 @@ const postCopyRisk =
 const mayNotEnd = "the copy may not finish";
 const doesNotEnd = "the guest changes its memory faster than it can be sent, so the copy does not finish";
 
+const tooSlowToMeasure =
+  "no write of the guest was measured, but on this slow link a few can keep the copy from finishing; the guest is then slowed down, and the migration is cancelled if that does not help";
 const tooFastToMeasure = `the guest rewrites its memory faster than can be measured, so ${mayNotEnd} even if the guest is slowed down`;
 
 const remedies = (mode: MoveMode, trial: MoveMode = "precopy"): string =>

@@ -1,18 +1,18 @@
 /**
- * Chooses how memory travels: compressed if the link is the bottleneck, over parallel connections if one processor is,
- * and otherwise over one connection. Threads of a migration get only processors that are idle. QEMU compresses if
- * that is safe. Otherwise a relay does, which also compresses disks.
+ * Chooses how memory travels. It goes through the relay, which decides about compression while it copies. Only the
+ * number of connections is fixed beforehand: as many as the link needs and idle processors allow.
  */
 import { isOlder, versionText } from "@trunkline/model";
-import type { MoveOptions, Transport, TransportChoice, Version } from "@trunkline/model";
-import type { MoveFacts } from "../checks/facts.ts";
+import type { CheckResult, Encryption, MoveOptions, Transport, TransportChoice, Version } from "@trunkline/model";
+import type { MoveFacts, StreamFacts } from "../checks/facts.ts";
 import { knownProblems } from "../checks/version-checks.ts";
 import { limits } from "../limits.ts";
-import { compressionRatioOf, leastGain, oneConnectionOf, wasFast } from "./learn-transport.ts";
+import { chooseEncryption } from "./choose-encryption.ts";
+import type { EncryptionQuestion, Refusal } from "./choose-encryption.ts";
+import { compressionRatioOf } from "./learn-transport.ts";
 import { assumedPace } from "./pace.ts";
-import type { FinishedMove } from "./pace.ts";
 import { connectionsNeeded, connectionsWithinRate, knownRateBps, predict } from "./predict.ts";
-import type { Compression, PredictionInput } from "./predict.ts";
+import type { PredictionInput } from "./predict.ts";
 import { relayBufferMs } from "./relayed-copy.ts";
 
 export interface IdleProcessors {
@@ -23,212 +23,170 @@ export interface IdleProcessors {
   readonly starvedVm?: string | undefined;
 }
 
-/** The result of sending data from the source to the target for a moment. */
-export interface PathTest {
-  readonly bps: number;
-  /** `limit`: the rate limit of the migration. Only with `path` is `bps` the rate of the path. */
-  readonly bottleneck: "path" | "hosts" | "limit";
-  /** Memory that one thread of the source compresses. */
-  readonly compressionBps: number;
-}
-
-export interface TransportQuestion {
+export interface TransportQuestion extends EncryptionQuestion {
   readonly options: Pick<MoveOptions, "transport" | "connections" | "compress">;
   readonly facts: MoveFacts;
   readonly input: PredictionInput;
-  /** Finished migrations of any VM between the two hosts, newest first. */
-  readonly onPath: readonly FinishedMove[];
-  readonly test?: PathTest | undefined;
   /** Both hosts. Empty: processors are no obstacle, which shows whether they need to be measured at all. */
   readonly idle: readonly IdleProcessors[];
-  /** Why a host cannot run a relay. Absent: both can, or they were not asked yet. */
-  readonly relayProblem?: string | undefined;
-  /** True if the last migration of the VM failed with a relay. The next attempt then does without. */
-  readonly hasRelayFailed?: boolean;
 }
 
-export interface ChosenTransport extends TransportChoice {
-  readonly compression?: PredictionInput["compression"];
-  /** True if the hosts do not support the requested transport. `reason` names the cause. */
-  readonly isImpossible?: boolean;
+export interface ChosenTransport extends TransportChoice, Pick<PredictionInput, "compression" | "relayBps"> {
+  /** Set if the hosts cannot do what the request or the policy demands. */
+  readonly refusal?: Refusal;
 }
 
-/** False if no result of a test of the path could change the transport. */
-export function needsPathTest({ options, facts, input, onPath: [last] }: TransportQuestion): boolean {
-  const { transport = "auto", connections, compress } = options;
-  const isOpen = transport === "auto" && connections === undefined && compress !== true;
-  const isSurelySlow = (input.rateBps ?? Infinity) <= assumedThreadBps / 4;
-  return isOpen && facts.stream?.mayPostCopy !== true && !isSurelySlow && (last === undefined || !wasFast(last));
+interface Route {
+  readonly encryption: Encryption;
+  readonly isRelayed: boolean;
+  /** The relay, QEMU or nothing compresses. */
+  readonly kind: Transport;
 }
+
+type Connections = Pick<TransportChoice, "connections" | "reason">;
 
 export function chooseTransport(question: TransportQuestion): ChosenTransport {
-  const { options, facts, input } = question;
-  const { transport = "auto", connections, compress } = options;
-  if (transport === "relay") return requestedRelay(question);
-  if (transport !== "auto" && transport !== "plain") return requested(question, transport);
-  if (compress === true || facts.stream?.mayPostCopy === true)
-    return plain(1, `${compress === true ? "XBZRLE" : "post-copy"} needs a single connection`);
-  if (connections !== undefined) return plain(connections, "as requested");
-  const usual = (why: string): ChosenTransport => {
-    const needed = connectionsNeeded(input);
-    const mayCrash = knownProblems(facts).some(({ rule }) => rule === "tls-rekey");
-    if (needed === 1 && !mayCrash) return plain(1, why);
-    const problem = problemOfParallelConnections(facts);
-    if (problem !== undefined) return plain(1, problem);
-    if (needed === 1) return plain(2, "a large encrypted copy over one connection can crash the VM");
-    return plain(needed, `one TCP window is too small for the round-trip time; ${why}`);
+  const { facts, options } = question;
+  // Other checks block a migration whose hosts do not answer.
+  const doHostsAnswer = facts.sourceHost.known && facts.targetHost.known;
+  const relayProblem = doHostsAnswer ? (question.relayProblem ?? whyNot(facts, "relay")) : undefined;
+  const encryption = chooseEncryption({ ...question, relayProblem });
+  if (typeof encryption !== "string")
+    return { kind: "plain", connections: 1, reason: encryption.message, refusal: encryption };
+  const whyUncompressed = whyNoCompression(question, encryption, relayProblem);
+  const { transport = "auto" } = options;
+  const obstacle = transport === "relay" ? whyUncompressed : obstacleOf(facts, transport, encryption);
+  if (obstacle !== undefined) {
+    // A user who accepts the block gets the usual transport.
+    const usual = chooseTransport({ ...question, options: { ...options, transport: "auto" } });
+    return { ...usual, refusal: { rule: "transport", message: obstacle, fix: "omit --transport" } };
+  }
+  const whyPlain = whyUncompressed ?? slowDiskProblem(question.input);
+  const kind = transport !== "auto" ? transport : whyPlain === undefined ? "relay" : "plain";
+  const route = { encryption, kind, isRelayed: encryption === "relay" || kind === "relay" };
+  const { connections, reason } = connectionsOf(question, route);
+  return {
+    kind: kind === "plain" && connections > 1 ? "parallel" : kind,
+    connections,
+    reason: transport === "auto" && whyPlain !== undefined ? `${whyPlain}; ${reason}` : reason,
+    encryption,
+    ...workOf(question, route, connections),
   };
-  if (transport === "plain") return usual("as requested");
-  const faster = withoutCompression(question) ?? withCompression(question);
-  const problem = problemOfParallelConnections(facts);
-  const byQemu = typeof faster === "string" ? usual(faster) : problem === undefined ? faster : usual(problem);
-  const canQemuCompress = problem === undefined && whyNot(facts, "zstd") === undefined;
-  if (canQemuCompress && input.disks === undefined) return byQemu;
-  const relayed = withRelay(question, byQemu);
-  if (typeof relayed !== "string") return relayed;
-  if (byQemu.kind !== "plain") return byQemu;
-  return plain(
-    1,
-    byQemu.reason === problem
-      ? `${relayed}; this QEMU is safe only without its own compression and parallel connections`
-      : relayed,
-  );
 }
 
-const plain = (connections: number, reason: string): ChosenTransport => ({
-  kind: connections > 1 ? "parallel" : "plain",
-  connections,
-  reason,
+/** What the checks of versions need to know about a transport. */
+export const streamOn = (
+  { stream, driver }: Pick<MoveFacts, "stream" | "driver">,
+  { encryption, isRelayed }: { readonly encryption?: Encryption | undefined; readonly isRelayed: boolean },
+  connections: number,
+): StreamFacts => ({
+  mayPostCopy: stream?.mayPostCopy === true,
+  isEncrypted: encryption === "qemu",
+  // Between peers, nobody may be left to cancel the migration.
+  isHeldByRelay: isRelayed && driver === "client",
+  isSingleConnection: connections === 1,
 });
 
-function requested(question: TransportQuestion, kind: Exclude<Transport, "plain" | "relay">): ChosenTransport {
+function obstacleOf(facts: MoveFacts, kind: Transport | "auto", encryption: Encryption): string | undefined {
+  if (kind === "auto" || kind === "plain") return undefined;
+  if (kind === "zero-copy" && encryption !== "none") return "zero-copy cannot be encrypted, and needs --tls off";
+  return facts.stream?.mayPostCopy === true ? "post-copy needs a single connection" : whyNot(facts, kind);
+}
+
+function whyNoCompression(
+  { facts }: TransportQuestion,
+  encryption: Encryption,
+  relayProblem: string | undefined,
+): string | undefined {
+  if (relayProblem !== undefined) return relayProblem;
+  if (encryption === "qemu") return "the relay cannot compress what QEMU has encrypted";
+  return facts.driver === "client" ? undefined : "a compressed copy needs the controller to keep its downtime";
+}
+
+const slowDiskProblem = ({ disks }: PredictionInput): string | undefined =>
+  (disks?.boundBps ?? Infinity) < (disks?.count ?? 1) * leastRelayedDiskBps
+    ? "at this rate limit, compression would delay the guest's writes to its disks"
+    : undefined;
+
+function connectionsOf(question: TransportQuestion, route: Route): Connections {
   const { options, facts, input } = question;
-  const connections = options.connections ?? Math.max(2, connectionsNeeded(input));
-  const obstacle = facts.stream?.mayPostCopy === true ? "post-copy needs a single connection" : whyNot(facts, kind);
-  if (obstacle !== undefined) return { ...plain(1, obstacle), isImpossible: true };
-  const chosen = { kind, connections, reason: "as requested" };
-  if (kind !== "zstd") return chosen;
-  const bps = connections * threadBpsOf(question);
-  return { ...chosen, compression: { ...compressionRatioOf(input.history), bps } };
+  const { transport = "auto", connections, compress = false } = options;
+  if (compress || facts.stream?.mayPostCopy === true)
+    return { connections: 1, reason: `${compress ? "XBZRLE" : "post-copy"} needs a single connection` };
+  if (connections !== undefined) return { connections, reason: "as requested" };
+  const forWindows = connectionsNeeded(input);
+  if (route.kind !== "plain" && route.kind !== "relay")
+    return { connections: Math.max(2, forWindows), reason: "as requested" };
+  const mayCrash = problemsOf(question, route, 1).some(({ rule }) => rule === "tls-rekey");
+  const needs = [
+    transport === "plain" ? { connections: 1, reason: "as requested" } : forProcessors(question, route),
+    { connections: forWindows, reason: "one TCP window is too small for the round-trip time" },
+    { connections: mayCrash ? 2 : 1, reason: "a large encrypted copy over one connection can crash the VM" },
+  ];
+  const most = needs.reduce((one, other) => (other.connections > one.connections ? other : one));
+  const problem = most.connections > 1 ? problemOfParallelConnections(question, route) : undefined;
+  return problem === undefined ? most : { connections: 1, reason: problem };
 }
 
-/** Returns undefined if one connection is fast enough for the link, and a reason if nothing can be done about it. */
-function withoutCompression({ facts, input, onPath, idle }: TransportQuestion): ChosenTransport | string | undefined {
-  const one = oneConnectionOf(onPath);
-  if (one === undefined) return undefined;
-  // Only a second connection shows whether a link that nothing describes carries more.
-  const copyMs = ((input.memoryInUseBytes ?? 0) * 8 * 1000) / one.bps;
-  const rateBps = input.rateBps ?? (one.isLearned && copyMs >= leastTrialMs ? 2 * one.bps : 0);
-  if (rateBps < one.bps * leastGain) return undefined;
-  const processors = processorsOf(idle, leastIdleForTwo);
-  if (typeof processors === "string") return processors;
-  const connections = Math.min(limits.connections, processors.threads, Math.ceil(rateBps / one.bps));
-  // Zero-copy pins all memory of the VM, which changes nothing only for huge pages.
-  const isZeroCopy = input.hasHugePages === true && whyNot(facts, "zero-copy") === undefined;
-  const offer = input.rateBps === undefined ? "may offer more" : `offers ${rateText(rateBps)}`;
-  const reason = `one connection carries about ${rateText(one.bps)}, and the link ${offer}`;
-  return { kind: isZeroCopy ? "zero-copy" : "parallel", connections, reason };
+function forProcessors(question: TransportQuestion, route: Route): Connections {
+  const { input, idle } = question;
+  const { connectionBps } = input.pace ?? assumedPace;
+  const linkBps = knownRateBps(input) ?? assumedPace.rateBps;
+  const compressedBps = perProcess.compressedBps / compressionRatioOf(input.history).ratio;
+  const oneBps = route.kind === "relay" ? compressedBps : route.isRelayed ? perProcess.plainBps : connectionBps;
+  // Earlier copies that the processors have limited say nothing about the link.
+  const offeredBps = linkBps < perProcess.plainBps / 2 ? linkBps : (input.rateBps ?? 2 * linkBps);
+  const wanted = Math.min(Math.ceil(offeredBps / oneBps), connectionsWithinRate(input));
+  if (wanted <= 1) return { connections: 1, reason: "one processor keeps up with the link" };
+  const totalMs = (connections: number): number =>
+    predict({ ...input, connections, ...workOf({ ...question, idle: [] }, route, connections) }).totalMs;
+  const mayBeFaster = offeredBps > linkBps && totalMs(1) > leastTrialMs;
+  if (totalMs(1) - totalMs(wanted) < leastSavedMs && !mayBeFaster)
+    return { connections: 1, reason: "the copy is too short to gain from more" };
+  const spare = spareConnections(idle);
+  if (typeof spare === "string") return { connections: 1, reason: spare };
+  return {
+    connections: Math.min(wanted, spare),
+    reason: `the link of ${rateText(offeredBps)} needs several processors`,
+  };
 }
 
-const threadBpsOf = ({ test }: TransportQuestion): number => test?.compressionBps ?? assumedThreadBps;
-
-/** Returns the rate of the link, or the reason why compression is no option. */
-function bottleneckOf({ input, test }: TransportQuestion): number | string {
-  if (test?.bottleneck === "hosts") return "the processors limit the copy, not the link";
-  return knownRateBps(input) ?? "the rate of the link is not known yet";
-}
-
-function withCompression(question: TransportQuestion): ChosenTransport | string {
-  const { facts, input, idle } = question;
-  const linkBps = bottleneckOf(question);
-  if (typeof linkBps === "string") return linkBps;
-  const obstacle = whyNot(facts, "zstd");
-  if (obstacle !== undefined) return obstacle;
-  const learned = compressionRatioOf(input.history);
-  if (learned.ratio < leastGain) return hardlyCompressed;
-  const threadBps = threadBpsOf(question);
-  const processors = processorsOf(idle, (linkBps * leastGain) / threadBps);
-  if (typeof processors === "string") return processors;
-  const busyThreads = (linkBps * learned.ratio) / threadBps;
-  // The link is idle while a single thread compresses. A second thread takes no time from guests if the idle processors
-  // keep up with the link.
-  const least = idle.every(({ count = 0 }) => count >= busyThreads) ? 2 : 1;
-  const wanted = Math.min(Math.ceil(busyThreads * spareThreads), processors.threads);
-  const threads = Math.min(Math.max(least, wanted), connectionsWithinRate(input));
-  const connections = Math.max(threads, connectionsNeeded(input));
-  const compression = { ...learned, bps: Math.min(connections, processors.threads) * threadBps };
-  if (compression.bps < linkBps * leastGain) return `compression is not faster than the link of ${rateText(linkBps)}`;
-  const savedMs = predict({ ...input, connections }).totalMs - predict({ ...input, connections, compression }).totalMs;
-  if (savedMs < leastSavedMs) return tooShort;
-  return { kind: "zstd", connections, reason: bottleneckText(linkBps), compression };
-}
-
-function requestedRelay(question: TransportQuestion): ChosenTransport {
-  const obstacle = whyNoRelay(question);
-  if (obstacle !== undefined) return { ...plain(1, obstacle), isImpossible: true };
-  return { kind: "relay", connections: 1, reason: "as requested", compression: relayCompressionOf(question) };
-}
-
-/** Returns the relay if it is faster than `other`, and otherwise the reason. */
-function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenTransport | string {
-  const { input, idle, hasRelayFailed = false } = question;
-  if (hasRelayFailed) return "the VM's last migration failed with a relay";
-  const bottleneck = bottleneckOf(question);
-  if (typeof bottleneck === "string") return bottleneck;
-  const [linkBps, compression] = [relayWireBps(input), relayCompressionOf(question)];
-  if (compression.bps < linkBps * leastGain) return "compression is not faster than this link";
-  if (compression.ratio < leastGain && input.disks === undefined) return hardlyCompressed;
-  const otherMs = predict({ ...input, connections: other.connections, compression: other.compression }).totalMs;
-  if (otherMs - predict({ ...input, compression }).totalMs < leastSavedMs) return tooShort;
-  const obstacle =
-    whyNoRelay(question) ?? processorsOf(idle, Math.min(1, (linkBps * compression.ratio) / compression.bps));
-  if (typeof obstacle === "string") return obstacle;
-  if ((input.disks?.boundBps ?? Infinity) < (input.disks?.count ?? 1) * leastRelayedDiskBps)
-    return "at this rate limit, compression would delay the guest's writes to its disks";
-  return { kind: "relay", connections: 1, reason: bottleneckText(linkBps), compression };
-}
-
-const relayWireBps = (input: PredictionInput): number =>
-  Math.min(knownRateBps(input) ?? assumedPace.rateBps, input.windowBps ?? Infinity);
-
-function relayCompressionOf(question: TransportQuestion): Compression {
-  const { input } = question;
-  const relay = { bufferMs: relayBufferMs(relayWireBps(input)), diskRatio: compressionRatioOf([]).ratio };
-  return { ...compressionRatioOf(input.history), bps: threadBpsOf(question), relay };
-}
-
-function whyNoRelay({ options, facts, input, relayProblem }: TransportQuestion): string | undefined {
-  if (facts.stream?.isEncrypted === true) return "a relay cannot compress what QEMU has encrypted";
-  if (facts.stream?.mayPostCopy === true) return "in post-copy, the failure of a relay would stop the VM";
-  if (facts.driver !== "client") return "a peer-to-peer migration cannot use a relay";
-  if ((options.connections ?? 1) > 1) return "a relay has a single connection for the memory";
-  if (facts.migrationNetwork.targetAddress === undefined)
-    return `a relay needs the migration address of ${facts.target}`;
-  const bufferMs = relayBufferMs(relayWireBps(input));
-  if (bufferMs > input.maxDowntimeMs * mostBufferShare)
-    return `the buffers of a relay would take ${bufferMs} ms of the allowed downtime of ${input.maxDowntimeMs} ms`;
-  return whyNot(facts, "relay") ?? relayProblem;
-}
-
-/** Returns the threads that both hosts can spare, or the reason why they have fewer idle processors than needed. */
-function processorsOf(idle: readonly IdleProcessors[], needed: number): { readonly threads: number } | string {
-  let threads: number = limits.connections;
-  if (needed > threads) return "compression is not faster than this link";
+/** Returns the connections for which both hosts have idle processors, or the reason why that is only one. */
+function spareConnections(idle: readonly IdleProcessors[]): number | string {
+  let most: number = limits.connections;
   for (const { host, count, starvedVm } of idle) {
     if (starvedVm !== undefined) return `${starvedVm} already waits for the processors of ${host}`;
     if (count === undefined) return `the processor load of ${host} is unknown`;
-    if (count < needed) return `${host} has too few idle processors`;
-    threads = Math.min(threads, Math.max(1, Math.round(count)));
+    most = Math.min(most, Math.floor(count / processorsPerConnection));
+    if (most < 2) return `${host} has too few idle processors for more`;
   }
-  return { threads };
+  return most;
 }
 
-function problemOfParallelConnections(facts: MoveFacts): string | undefined {
-  const { stream } = facts;
-  if (stream === undefined) return undefined;
-  const known = new Set(knownProblems(facts).map(({ rule }) => rule));
-  const parallel = knownProblems({ ...facts, stream: { ...stream, isSingleConnection: false } });
-  return parallel.find(({ rule }) => !known.has(rule))?.message;
+/** What the processors can do. On a host without idle ones, a connection shares a processor with a guest. */
+function workOf(
+  { input, idle }: TransportQuestion,
+  { kind, isRelayed }: Route,
+  connections: number,
+): Pick<ChosenTransport, "compression" | "relayBps"> {
+  const processors = Math.max(sharedProcessor, Math.min(connections, ...idle.map(({ count = Infinity }) => count)));
+  const wireBps = Math.min(knownRateBps(input) ?? assumedPace.rateBps, input.windowBps ?? Infinity);
+  const relay = { bufferMs: relayBufferMs(wireBps), diskRatio: compressionRatioOf([]).ratio };
+  const compression = { ...compressionRatioOf(input.history), bps: processors * perProcess.compressedBps };
+  return {
+    ...(isRelayed && { relayBps: processors * perProcess.plainBps }),
+    ...(kind === "zstd" && { compression }),
+    ...(kind === "relay" && { compression: { ...compression, relay } }),
+  };
+}
+
+function problemsOf({ facts }: TransportQuestion, route: Route, connections: number): readonly CheckResult[] {
+  return knownProblems({ ...facts, stream: streamOn(facts, route, connections) });
+}
+
+function problemOfParallelConnections(question: TransportQuestion, route: Route): string | undefined {
+  const known = new Set(problemsOf(question, route, 1).map(({ rule }) => rule));
+  return problemsOf(question, route, 2).find(({ rule }) => !known.has(rule))?.message;
 }
 
 /**
@@ -244,7 +202,6 @@ const firstReleases = {
 } as const;
 
 function whyNot(facts: MoveFacts, kind: keyof typeof firstReleases): string | undefined {
-  if (kind === "zero-copy" && facts.stream?.isEncrypted === true) return "zero-copy is not possible with TLS";
   for (const [name, host] of [
     [facts.source, facts.sourceHost],
     [facts.target, facts.targetHost],
@@ -266,21 +223,14 @@ function whyNot(facts: MoveFacts, kind: keyof typeof firstReleases): string | un
 const rateText = (bps: number): string =>
   bps < 1e9 ? `${Math.round(bps / 1e6)} Mbit/s` : `${Number((bps / 1e9).toFixed(1))} Gbit/s`;
 
-const bottleneckText = (linkBps: number): string =>
-  `the link of ${rateText(linkBps)} is the bottleneck, and both hosts have idle processors`;
-const hardlyCompressed = "the VM's memory hardly compressed in its last migration";
-const tooShort = "the copy is too short to gain from compression";
-
+/** Memory that one process of the relay carries with TLS, without compression and at level 1 of zstd (bench copy). */
+const perProcess = { plainBps: 7e9, compressedBps: 2e9 } as const;
+/** The relay's process, and QEMU's thread. */
+const processorsPerConnection = 1.4;
+const sharedProcessor = 0.5;
 /** Writes of the guest wait behind the 16 MiB that QEMU has in flight for each disk: at this rate, for two seconds. */
 const leastRelayedDiskBps = 67e6;
-/** The rest of the allowed downtime is for the last pages. */
-const mostBufferShare = 2 / 3;
-/** Starting and ending a compressed copy takes up to this long. */
-const leastSavedMs = 1_000;
-/** Without a test: one thread of a slow host compresses about 150 MB/s with zstd at level 1 (bench transfer). */
-const assumedThreadBps = 1.2e9;
-const leastTrialMs = 2_000;
-/** Idle processors that round to two threads. */
-const leastIdleForTwo = 1.5;
-/** Parts of the memory compress better than the mean, and need more threads to keep the link busy. */
-const spareThreads = 2;
+/** Measuring the load of the hosts, and starting more connections, takes up to this long. */
+const leastSavedMs = 500;
+/** A copy of this length tries more connections if only they can show what the link carries. */
+const leastTrialMs = 3_000;

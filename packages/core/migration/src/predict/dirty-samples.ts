@@ -73,6 +73,10 @@ export function samplesAtKeptRates(input: PredictionInput): readonly DirtySample
   return kept.filter(({ bytes }, at) => bytes !== kept[at - 1]?.bytes || at === kept.length - 1);
 }
 
+/** True if no sample proves a write: QEMU rounds down to whole MiB/s, and half of one is added to its figure. */
+export const showsNoWrites = (samples: readonly DirtySample[]): boolean =>
+  samples.every(({ bytes, overMs }) => (bytes * 1_000) / overMs < 2 ** 20);
+
 /** The worst guest: it rewrites all its memory as fast as a processor can. */
 export function fastestWrites(memoryMiB: number): DirtySample {
   const bytes = memoryMiB * 2 ** 20;

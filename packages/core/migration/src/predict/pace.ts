@@ -22,6 +22,8 @@ export interface FinishedMove {
   readonly memoryMiB?: number;
   /** Default 1. */
   readonly connections?: number | undefined;
+  /** The relay compresses only as far as it can keep the link busy, so its rate is that of the path. */
+  readonly isRelayed?: boolean;
   /** Mean number of moves on the same link, including this one. Default 1. */
   readonly sharedBy?: number;
 }
@@ -65,8 +67,10 @@ export function paceOf(moves: readonly FinishedMove[]): Pace {
   if (moves.length === 0) return assumedPace;
   const rates = moves.flatMap(rateOf);
   // A rate below its limit shows how fast the path is. A rate at its limit shows how exactly the limit is kept.
-  // A compressed copy may have waited for processors, so it shows only that the path is at least this fast.
-  const uncompressed = moves.filter(({ copy }) => copy?.compressedBytes === undefined).flatMap(rateOf);
+  // A copy that QEMU compressed may have waited for processors, so it shows only that the path is at least this fast.
+  const uncompressed = moves
+    .filter(({ copy, isRelayed = false }) => isRelayed || copy?.compressedBytes === undefined)
+    .flatMap(rateOf);
   const unbound = uncompressed.flatMap(({ bps, lowestBps, sharedBy }) =>
     bps < lowestBps * reachedShare ? [bps * sharedBy] : [],
   );

@@ -27,7 +27,7 @@ export interface PredictionInput {
   /** Absent: `assumedPace`. */
   readonly pace?: Pace;
   readonly rateBps: number | undefined;
-  /** The rate that the path has just carried. It overrules the cards and earlier migrations. */
+  /** The rate that the running copy has reached. It overrules the cards and earlier migrations. */
   readonly testedBps?: number | undefined;
   /** True if `rateBps` is the capacity that the links have left for this move. */
   readonly isShare?: boolean;
@@ -42,6 +42,8 @@ export interface PredictionInput {
   readonly connections?: number;
   /** Absent: the memory is not compressed. */
   readonly compression?: Compression | undefined;
+  /** The most that the relay's processes can carry without compression. Absent: there is no relay. */
+  readonly relayBps?: number | undefined;
   readonly disks?: CopiedDisks;
   readonly maxDowntimeMs: number;
   readonly downtimeRises?: boolean;
@@ -119,7 +121,7 @@ export function predict(input: PredictionInput): Prediction {
     bytes: Math.round(likely.run.bytes),
     rounds: likely.run.rounds,
     converges: likely.run.converges,
-    basis: [memory.basis, ...compressionBasis(input), dirty.basis, rate.basis, costsBasis(pace)].join("; "),
+    basis: [memory.basis, ...compressionBasis(input, rate.bps), dirty.basis, rate.basis, costsBasis(pace)].join("; "),
     ranges: {
       totalMs: { ...durations, high: Math.round(Math.max(durations.high, slowMs)) },
       downtimeMs: range(({ downtimeMs }) => downtimeMs),
@@ -143,11 +145,18 @@ function firstRoundOf(
   if (compression === undefined) return { sentBytes: memoryBytes, timedBytes: memoryBytes };
   const factor = (compression.source === "assumed" ? uncertainty.assumedRatio : uncertainty.learnedRatio) ** off;
   const sentBytes = memoryBytes / Math.max(1, compression.ratio / factor);
-  return { sentBytes, timedBytes: Math.max(sentBytes, (memoryBytes * rateBps * factor) / compression.bps) };
+  const timedBytes = Math.max(sentBytes, (memoryBytes * rateBps * factor) / compression.bps);
+  // The relay compresses less instead of leaving the link idle.
+  const filled = Math.min(memoryBytes, timedBytes);
+  return compression.relay === undefined ? { sentBytes, timedBytes } : { sentBytes: filled, timedBytes: filled };
 }
 
-const compressionBasis = ({ compression }: PredictionInput): readonly string[] =>
-  compression === undefined ? [] : [`compressed to ${Math.round(100 / compression.ratio)} % (${compression.source})`];
+function compressionBasis({ compression }: PredictionInput, rateBps: number): readonly string[] {
+  if (compression === undefined) return [];
+  const { sentBytes: share } = firstRoundOf(1, compression, rateBps, 0);
+  if (share <= 1 / compression.ratio) return [`compressed to ${Math.round(100 * share)} % (${compression.source})`];
+  return share === 1 ? [] : [`compressed to ${Math.round(100 * share)} %, as far as the processors allow`];
+}
 
 interface Outcome {
   readonly run: PreCopyRun;
@@ -275,7 +284,7 @@ export function knownRateBps(input: PredictionInput): number | undefined {
 }
 
 function rateOf(pace: Pace, input: PredictionInput): KnownRate {
-  const rate = withinThreads(rateWithin(pace, input), pace, input);
+  const rate = withinRelay(withinThreads(rateWithin(pace, input), pace, input), pace, input);
   const windowBps = (input.windowBps ?? Infinity) * (input.connections ?? 1);
   if (windowBps >= rate.bps) return rate;
   const basis = `${mbit(windowBps)} Mbit/s, the limit of ${countText(input.connections ?? 1, "TCP window")} per round trip`;
@@ -288,6 +297,18 @@ function withinThreads(rate: KnownRate, { connectionBps }: Pace, { connections =
   if (bps * (1 + uncertainty.givenBound) >= rate.bps) return rate;
   const basis = `${mbit(bps)} Mbit/s, as much as QEMU sends over ${countText(connections, "connection")}`;
   return { ...rate, bps, doubt: uncertainty.connection, basis, limitedBy: "way" };
+}
+
+function withinRelay(rate: KnownRate, pace: Pace, { relayBps = Infinity, testedBps }: PredictionInput): KnownRate {
+  const isMeasured = testedBps !== undefined || (rate.limitedBy === "way" && pace.unboundMoves > 0);
+  if (rate.bps < relayBps * (isMeasured ? 1 - uncertainty.connection : 1)) return rate;
+  const basis = `${mbit(isMeasured ? rate.bps : relayBps)} Mbit/s, as much as the hosts' processors can relay`;
+  return {
+    ...rate,
+    ...(!isMeasured && { bps: relayBps, doubt: uncertainty.connection }),
+    basis,
+    limitedBy: "processors",
+  };
 }
 
 function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false, testedBps }: PredictionInput): KnownRate {

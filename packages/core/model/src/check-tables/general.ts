@@ -205,20 +205,20 @@ export const generalTables = {
     ],
     "tls-rekey": [
       block(
-        "encrypted copy of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. Does not apply if the VM's QEMU and the target are known to have GnuTLS 3.8.11 or later",
-        "`migrate_tls_priority` without AES in `qemu.conf`; or QEMU 11.0 on the source, with which Trunkline uses two connections",
+        "copy with QEMU's own TLS of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. Does not apply if the VM's QEMU and the target are known to have GnuTLS 3.8.11 or later",
+        "the relay; `migrate_tls_priority` without AES in `qemu.conf`; or QEMU 11.0 on the source, with which Trunkline uses two connections",
       ),
       warn("the same with `--connections 1`"),
     ],
     "parallel-failure": [
       warn(
-        "zstd or several connections from QEMU before 11.0, which can crash with the VM if the migration fails",
+        "several connections from QEMU before 11.0, without the relay or with `--p2p`. QEMU can crash with the VM if the migration fails",
         "`--connections 1` without `--transport`, QEMU 11.0 on the source",
       ),
     ],
     "tls-disk-copy": [
       warn(
-        "encrypted copy of disks over several connections, from libvirt before 10.3",
+        "copy of disks with QEMU's own TLS over several connections, from libvirt before 10.3",
         "`--connections 1`, libvirt 10.3 on the source",
       ),
     ],
@@ -284,9 +284,15 @@ export const generalTables = {
       unknown("the copy may not end in the requested mode", "the same"),
       unknown("the dirty rate could not be measured, and a busy guest would have to be slowed down", "try again"),
     ],
+    "stream-encrypted": [
+      block(
+        "a host cannot run [the relay](prediction.md#the-relay), and no setting or option [allows another way](inventory.md#encrypted-migrations)",
+        "a shell with `python3` on both hosts, `--tls certificates`, or `--tls off`",
+      ),
+    ],
     transport: [
       block(
-        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport), or that TLS or `postCopy: allowed` excludes",
+        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport), or that encryption, `--p2p` or `postCopy: allowed` excludes",
         "omit the option, or upgrade that host",
       ),
     ],

@@ -192,7 +192,7 @@ const rules = {
   // libvirt refuses such a migration itself.
   "storage-unrecognised": { ...data, unknown: "passes" },
   "stored-definition": other,
-  "stream-encrypted": other,
+  "stream-encrypted": { ...other, block: "binding", applies: "live" },
   "switch-health": other,
   "switch-over": other,
   "switch-learned": other,

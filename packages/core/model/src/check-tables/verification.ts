@@ -54,7 +54,7 @@ export const verificationTables = {
     "stream-encrypted": [
       warn(
         "TLS is `opportunistic`, and the memory was sent unencrypted",
-        "[certificates for QEMU](../tasks/security.md#encrypt-migrations)",
+        "[a shell with `python3`](../tasks/security.md#encrypt-migrations) on both hosts",
       ),
     ],
     transport: [warn("the memory was sent without the planned transport")],

@@ -1,11 +1,14 @@
 /** The settings of the cluster for all migrations. With 0, Trunkline chooses. */
 import { defined } from "../defined.ts";
 import type { Inventory, InventoryHost } from "../inventory.ts";
-import type { MoveRequest } from "../records/move.ts";
+import type { MoveRequest, StreamSecurity } from "../records/move.ts";
+
+/** `on` is the default. It applies only if neither a host nor the request says anything else. */
+export type EncryptionPolicy = StreamSecurity | "on";
 
 export interface MigrationSettings {
-  /** The least encryption of every live migration. */
-  readonly tls?: MoveRequest["tls"];
+  /** The least encryption of every migration. */
+  readonly tls?: EncryptionPolicy;
   readonly connections?: number;
   readonly maxDowntimeMs?: number;
   /** Concurrent migrations from one host, and to one host. */
@@ -25,6 +28,23 @@ export function settingsBetween(
   };
   return { connections: valueOf("connections"), maxDowntimeMs: valueOf("maxDowntimeMs") };
 }
+
+/** Returns the strictest of the values that the cluster, these hosts and the request have. */
+export function encryptionPolicy(
+  { hosts }: Inventory,
+  cluster: Pick<MigrationSettings, "tls">,
+  ends: readonly string[],
+  requested?: StreamSecurity,
+): EncryptionPolicy {
+  const values = [
+    requested,
+    cluster.tls,
+    ...hosts.filter(({ name }) => ends.includes(name)).map((host) => host.migration?.tls),
+  ];
+  return strictestFirst.find((value) => values.includes(value)) ?? "on";
+}
+
+const strictestFirst = ["certificates", "required", "opportunistic", "off"] as const;
 
 export type HostMigrationSettings = Omit<MigrationSettings, "tls"> &
   Pick<InventoryHost, "peerUri" | "memoryMiB" | "cpuThreads">;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { checkSchema, unknownsField } from "./check.ts";
-import { cheaperTimeSchema, freeMemorySchema, predictionSchema } from "./prediction.ts";
+import { encryptionSchema, cheaperTimeSchema, freeMemorySchema, predictionSchema } from "./prediction.ts";
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { linkEffectSchema, plannedLinkSchema } from "./traffic.ts";
@@ -120,6 +120,7 @@ const measured = z.object({
   savedByCompressionMs: figure.describe(
     "Time that compression saved in the first round, compared with a plain copy at the rate of the path. Negative: it took longer.",
   ),
+  encryption: encryptionSchema.optional(),
   ...transferFigures.shape,
   ...clientFigures.partial().shape,
   switchLearnedMs: figure.describe(

@@ -17,7 +17,7 @@ export type MoveMode = z.output<typeof mode>;
 const storageCopy = z.enum(["full", "incremental"]);
 export type StorageCopy = z.output<typeof storageCopy>;
 
-const streamSecurity = z.enum(["off", "opportunistic", "required"]);
+const streamSecurity = z.enum(["off", "opportunistic", "required", "certificates"]);
 export type StreamSecurity = z.output<typeof streamSecurity>;
 
 /** The values are not limited, because an earlier version may have had other limits. The API limits them in requests. */
@@ -47,12 +47,12 @@ export const moveOptionsSchema = z.object({
     .enum(["auto", ...transportSchema.options])
     .optional()
     .describe(
-      "`zstd`: QEMU compresses the memory. `relay`: a script on both hosts compresses memory and disks. `parallel`: several connections. `zero-copy`: several connections that read the guest's memory directly, which pins it. `plain`: none of these. Default: `auto`, which depends on the link and on idle processors.",
+      "`zstd`: QEMU compresses the memory. `relay`: the relay compresses memory and disks as far as the link needs it. `parallel`: several connections. `zero-copy`: several connections that read the guest's memory directly, which pins it and excludes encryption. `plain`: none of these. Default: `auto`, which is `relay` where both hosts can run it.",
     ),
   tls: streamSecurity
     .optional()
     .describe(
-      "Encryption of the memory. `opportunistic`: unencrypted only if a host has no certificates. A host can require more security than the request.",
+      "Encryption of memory and disks. `required`: by the relay, or else with QEMU's certificates. `certificates`: always with these. `opportunistic`: clear text if neither is possible. A host or a setting can require more than the request. Default: by the relay, or the migration is refused.",
     ),
   deadlineMs: z
     .number()
@@ -168,7 +168,17 @@ const transferPlan = z.object({
     .boolean()
     .optional()
     .describe("The target does not have its migration address itself, so qemu.conf decides where it listens."),
+  ports: z
+    .object({ first: z.number(), last: z.number() })
+    .optional()
+    .describe("Migration ports of the target. Absent: libvirt's default."),
   tls: streamSecurity.optional().describe("Default: `off`."),
+  isRelayed: z
+    .boolean()
+    .optional()
+    .describe(
+      "Memory and disks go through the relay, which then does what `tls` asks. Absent: only if it is the `transport`.",
+    ),
   disks: z.array(diskCopy).optional(),
   diskRoute: z
     .enum(["direct", "controller", "controller-unlocked"])

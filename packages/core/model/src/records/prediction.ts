@@ -8,13 +8,23 @@ export interface Range extends RecordOf<typeof range> {}
 const verdict = z.enum(["converges", "uncertain", "does-not-converge"]);
 export type ConvergenceVerdict = z.output<typeof verdict>;
 
-const rateLimit = z.enum(["bound", "share", "window", "way"]);
+const rateLimit = z.enum(["bound", "share", "window", "way", "processors"]);
 export type RateLimit = z.output<typeof rateLimit>;
 
 export const transportSchema = z.enum(["plain", "parallel", "zstd", "zero-copy", "relay"]);
 export type Transport = z.output<typeof transportSchema>;
 
-const transportChoice = z.object({ kind: transportSchema, connections: z.number(), reason: z.string() });
+export const encryptionSchema = z
+  .enum(["relay", "qemu", "none"])
+  .describe("`relay`: TLS 1.3 with one-time certificates. `qemu`: QEMU's own TLS. `none`: clear text.");
+export type Encryption = z.output<typeof encryptionSchema>;
+
+const transportChoice = z.object({
+  kind: transportSchema,
+  connections: z.number(),
+  reason: z.string(),
+  encryption: encryptionSchema.optional(),
+});
 export interface TransportChoice extends RecordOf<typeof transportChoice> {}
 
 export const predictionSchema = record("Prediction", {
@@ -31,7 +41,7 @@ export const predictionSchema = record("Prediction", {
   limitedBy: rateLimit
     .optional()
     .describe(
-      "`bound`: limit of the request or the inventory. `share`: capacity that other traffic leaves free. `window`: window of one TCP connection and round-trip time. `way`: measured rate between these hosts.",
+      "`bound`: limit of the request or the inventory. `share`: capacity that other traffic leaves free. `window`: window of one TCP connection and round-trip time. `way`: measured rate between these hosts. `processors`: the work of the relay on the hosts.",
     ),
   transport: transportChoice.optional().describe("How the memory travels, and why. Absent: no memory is sent."),
 });

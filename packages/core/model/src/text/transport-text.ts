@@ -1,15 +1,21 @@
 import { countText } from "./count-text.ts";
-import type { TransportChoice } from "../records/prediction.ts";
+import type { Encryption, TransportChoice } from "../records/prediction.ts";
 
-/** Describes the choice in one sentence, such as "zstd over 2 connections: as requested". */
-export function transportText({ kind, connections, reason }: TransportChoice): string {
+export const encryptionText: Readonly<Record<Encryption, string>> = {
+  relay: "encrypted by the relay",
+  qemu: "encrypted by QEMU",
+  none: "in clear text",
+};
+
+/** Describes the choice in one sentence, such as "encrypted by the relay, zstd over 2 connections: as requested". */
+export function transportText({ kind, connections, reason, encryption }: TransportChoice): string {
   const over = countText(connections, "connection");
   const how = {
     plain: "uncompressed",
     parallel: "uncompressed",
     "zero-copy": "zero-copy",
     zstd: "zstd",
-    relay: "zstd by a relay",
+    relay: "zstd as needed",
   }[kind];
-  return `${how} over ${over}: ${reason}`;
+  return `${encryption === undefined ? "" : `${encryptionText[encryption]}, `}${how} over ${over}: ${reason}`;
 }

@@ -35,6 +35,8 @@ export interface QemuConfig {
   readonly runsAsRoot: boolean;
   /** `lockd` or `sanlock`. Absent: none. */
   readonly lockManager?: string | undefined;
+  /** libvirt refuses migrations without QEMU's own TLS. */
+  readonly forcesTls?: boolean;
   /** GnuTLS priority string for migrations. */
   readonly tlsPriority?: string | undefined;
 }
@@ -80,7 +82,7 @@ export interface OperatingSystem {
   armProcessor(signal: AbortSignal): Promise<Known<string>>;
   /** Opens the libvirt of another host as root, as this host's daemon would. Unknown without root or virsh. */
   openLibvirt(uri: string, signal: AbortSignal): Promise<Known<PeerLogin>>;
-  /** Tests whether the host can run an end of the transport `relay`. */
+  /** Tests whether the host can run an end of the relay. */
   canRelay(signal: AbortSignal): Promise<Known<true>>;
   /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */
   cockpitPort(signal: AbortSignal): Promise<Known<number | null>>;

@@ -6,7 +6,7 @@ import { realWorld } from "@trunkline/adapters";
 import { readConfig } from "@trunkline/config";
 import { attachHosts } from "@trunkline/controller";
 import { defined, TrunklineError, noHosts } from "@trunkline/model";
-import type { HostFacts, Inventory, InventoryHost } from "@trunkline/model";
+import type { EncryptionPolicy, HostFacts, Inventory, InventoryHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { openStateStore } from "../access/state-store.ts";
 import {
@@ -43,8 +43,8 @@ export async function examine(
   machine: Machine,
   deadlineMs: number = limits.doctorQuestionMs,
 ): Promise<readonly Finding[]> {
-  const { findings: configFindings, resolved } = withConfig(options);
-  const added = await addedHosts(resolved);
+  const { findings: configFindings, resolved, tls } = withConfig(options);
+  const { added, storedTls } = await readStore(resolved);
   const { findings: inventoryFindings, inventory } = await findInventory(
     resolved,
     added.length > 0 || hasManagerFile(stateFolderOf(resolved)),
@@ -78,7 +78,7 @@ export async function examine(
             [
               ...starterQuestions(world, observed),
               ...processorQuestions(world, observed),
-              ...readinessQuestions(world, observed),
+              ...readinessQuestions(world, observed, { tls: tls ?? storedTls }),
             ],
             deadlineMs,
           )),
@@ -90,7 +90,11 @@ export async function examine(
   }
 }
 
-function withConfig(options: ExamineOptions): { findings: readonly Finding[]; resolved: GlobalOptions } {
+function withConfig(options: ExamineOptions): {
+  findings: readonly Finding[];
+  resolved: GlobalOptions;
+  tls?: EncryptionPolicy | undefined;
+} {
   if (options.config === undefined) return { findings: [], resolved: options };
   const about = { area: "service", name: "configuration", isNeeded: true } as const;
   try {
@@ -100,22 +104,26 @@ function withConfig(options: ExamineOptions): { findings: readonly Finding[]; re
     const isValid: Finding = { ...about, state: "ok", message: options.config };
     const folder = stateFolderOf(resolved);
     const reader = existsSync(folder) ? statSync(folder) : undefined;
-    return { findings: [isValid, ...secretFindings(config, Date.now(), reader)], resolved };
+    const tls = config.migration.tls === "on" ? undefined : config.migration.tls;
+    return { findings: [isValid, ...secretFindings(config, Date.now(), reader)], resolved, tls };
   } catch (error) {
     return { findings: [problemOf(about, error, "trunkline serve cannot start with this file")], resolved: options };
   }
 }
 
-async function addedHosts(options: GlobalOptions): Promise<readonly InventoryHost[]> {
+async function readStore(
+  options: GlobalOptions,
+): Promise<{ added: readonly InventoryHost[]; storedTls?: EncryptionPolicy | undefined }> {
   try {
     const store = await openStateStore(options, true);
     try {
-      return await store.intents.hosts();
+      const storedTls = (await store.intents.settings())["migration.tls"] as EncryptionPolicy | undefined;
+      return { added: await store.intents.hosts(), storedTls };
     } finally {
       await store.close();
     }
   } catch {
-    return [];
+    return { added: [] };
   }
 }
 

@@ -3,7 +3,7 @@ import { testHostsOnce } from "@trunkline/controller";
 import type { LabelledReadiness } from "@trunkline/controller";
 import { migrationNetworkId } from "@trunkline/migration";
 import { listText } from "@trunkline/model";
-import type { HostFacts } from "@trunkline/model";
+import type { HostFacts, MigrationSettings } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { Finding, Question } from "./finding.ts";
 
@@ -12,9 +12,15 @@ const timeoutMs = 180_000;
 
 const stateOf = { pass: "ok", warn: "degraded", block: "missing", unknown: "unknown" } as const;
 
-export function readinessQuestions(world: World, observed: readonly HostFacts[]): readonly Question[] {
+export function readinessQuestions(
+  world: World,
+  observed: readonly HostFacts[],
+  settings: MigrationSettings,
+): readonly Question[] {
   const ask = async (signal: AbortSignal): Promise<readonly Finding[]> =>
-    [...(await testHostsOnce(world, observed, signal))].flatMap(([host, readiness]) => findingsOf(host, readiness));
+    [...(await testHostsOnce(world, observed, signal, settings))].flatMap(([host, readiness]) =>
+      findingsOf(host, readiness),
+    );
   return observed.length === 0 ? [] : [{ area: "hosts", name: "networks", timeoutMs, ask }];
 }
 

@@ -1,5 +1,13 @@
 /** Texts of checks, predictions and reports of migrations. */
-import { commandLine, countText, isBlocked, transportText, unknownChecksText, unknownsText } from "@trunkline/model";
+import {
+  commandLine,
+  countText,
+  encryptionText,
+  isBlocked,
+  transportText,
+  unknownChecksText,
+  unknownsText,
+} from "@trunkline/model";
 import type {
   Accuracy,
   CheaperTime,
@@ -164,6 +172,7 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
   return factLines([
     ["Duration", text(duration, moveMs, predicted?.totalMs)],
     ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
+    ["Sent", measured.encryption && encryptionText[measured.encryption]],
     ["Client outage", verbose || isOutageLong ? text(duration, clientGapMs) : undefined],
     ["Lost packets", verbose || packetsLost > 0 ? text(String, measured.packetsLost) : undefined],
     ...(verbose ? details : []),

@@ -44,11 +44,17 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
   },
   "migration.tls": {
     label: "Encrypt migrations",
-    choices: { off: "Off", opportunistic: "If both hosts can", required: "Required" },
+    choices: {
+      on: "On",
+      off: "Off",
+      opportunistic: "If both hosts can",
+      required: "On, without exceptions",
+      certificates: "With QEMU's certificates",
+    },
   },
   "migration.connections": {
     label: "Connections per migration",
-    help: "0: several only where this is safe. Before QEMU 11.0, a VM can crash if a migration with several fails.",
+    help: "0: as many as the link needs and idle processors allow",
   },
   "migration.maxDowntimeMs": { label: "Longest pause", unit: "ms", help: "0: 300 ms, and more between distant hosts" },
   "migration.concurrent": {

@@ -4,7 +4,7 @@ The guard carries the libvirt connection that calls Perform and Confirm. It eith
 migration, never both. Only closing the sockets of a QEMU that hears no abort needs root.
 """
 import base64, os, re, socket, struct, subprocess, threading, time
-from typing import List, Optional, Set, Tuple
+from typing import List, Optional, Sequence, Set, Tuple
 
 import runtime
 from runtime import Message, emit, fail, serve, start
@@ -43,22 +43,29 @@ def run(*command: str) -> str:
 
 
 class Stream:
-    """The TCP connections of the source's QEMU."""
+    """The connections of the source's QEMU, and those of its relay."""
 
-    def __init__(self, host: str, ports: List[int]) -> None:
-        addresses = {place[4][0] for place in socket.getaddrinfo(host, None)}
-        peers = [("[{}]:{}" if ":" in one else "{}:{}").format(one, port) for one in addresses for port in ports]
-        self.filter = "dst " + " or dst ".join(peers)
+    def __init__(self, peers: List[Message], sockets: Sequence[str] = (), processes: str = "") -> None:
+        places = {place[4][:2] for peer in peers for place in socket.getaddrinfo(peer["host"], peer["port"])}
+        self.filter = " or ".join(("dst [{}]:{}" if ":" in place[0] else "dst {}:{}").format(*place) for place in places)
+        self.sockets, self.processes = " or ".join("src " + pattern for pattern in sockets), processes
 
     def sample(self) -> Tuple[int, int]:
         """Returns a number that grows with each acknowledgement, also a selective one, and the bytes that wait for one."""
         text = run("ss", "-Htni", self.filter)
         counts = [re.findall(pattern, text, re.M) for pattern in (r"(?:bytes_acked|delivered):(\d+)", r"^\S+ +\d+ +(\d+) ")]
-        return sum(map(int, counts[0])), sum(map(int, counts[1]))
+        unread = re.findall(r"ESTAB +(\d+)", run("ss", "-Hxn", self.sockets)) if self.sockets else []
+        return sum(map(int, counts[0])), sum(map(int, counts[1] + unread))
 
     def cut(self) -> None:
         """QEMU writes its last pass with its main lock held, and hears no abort meanwhile."""
-        run(*([] if os.getuid() == 0 else ["sudo", "-n"]), "ss", "-Kt", self.filter)
+        as_root: List[str] = [] if os.getuid() == 0 else ["sudo", "-n"]
+        if not self.processes:
+            run(*as_root, "ss", "-Kt", self.filter)
+            return
+        # The relay runs as root if the login can.
+        run("pkill", "-KILL", "-f", self.processes)
+        run(*as_root, "pkill", "-KILL", "-f", self.processes)
 
 
 class Guard:
@@ -78,8 +85,8 @@ class Guard:
     def handle(self, request: Message) -> Message:
         if "sockets" in request:
             self.connect(request["sockets"])
-        if "host" in request:
-            self.stream = Stream(request["host"], request["ports"])
+        if "stream" in request:
+            self.stream = Stream(**request["stream"])
             self.limit_s, self.copies_disks = request["limitMs"] / 1000, request["copiesDisks"]
         with self.lock:
             if not self.has_given_up:

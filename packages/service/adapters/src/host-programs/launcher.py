@@ -4,10 +4,10 @@ The first word of each line is the number of a run. The rest of an input line is
 list, which starts the run; a request for it; or nothing, which ends its input. The launcher never waits for a single
 reader, so a run that hangs delays no other.
 """
-import ctypes, json, os, select, sys, time
+import json, os, select, sys, time
 from typing import Callable, Dict, List, Optional
 
-from runtime import FINISH_S, ORPHAN_S, TICK_S, create_watchdog, fail
+from runtime import FINISH_S, ORPHAN_S, TICK_S, create_watchdog, fail, set_title
 
 CHUNK_BYTES = 1 << 16
 
@@ -47,14 +47,6 @@ class Outbox:
             pass
         except OSError:
             self.waiting.clear()
-
-
-def set_title(words: List[str]) -> None:
-    """Overwrites the arguments of this process, whose addresses are fields 48 and 49 of its status (proc(5))."""
-    with open("/proc/self/stat") as file:
-        first, end = map(int, file.read().rpartition(")")[2].split()[45:47])
-    if first < end:
-        ctypes.memmove(first, "\0".join(words).encode()[: end - first - 1].ljust(end - first, b"\0"), end - first)
 
 
 class Run:

@@ -16,7 +16,8 @@ const limits = {
 
 export interface Program {
   readonly name: keyof typeof programSources;
-  readonly needsRoot?: boolean;
+  /** `optional`: the program runs without root if the login cannot become root. */
+  readonly root?: "required" | "optional";
 }
 
 export interface SessionUser {
@@ -40,8 +41,9 @@ const launcherLine = /^trunkline-program (\d+) (says|ends) /;
 const killed = "it was killed, or it hung";
 
 /** Prefers the distribution's Python, and keeps it from loading modules of the user. */
-export function launcherCommand({ name, needsRoot = false }: Program): readonly string[] {
-  const asRoot = needsRoot ? `[ "$(id -u)" = 0 ] || exec ${sudo} "$@"; ` : "";
+export function launcherCommand({ name, root }: Program): readonly string[] {
+  const mayNot = root === "optional" ? `! ${sudo} python3 -V >/dev/null 2>&1 || ` : "";
+  const asRoot = root === undefined ? "" : `[ "$(id -u)" = 0 ] || ${mayNot}exec ${sudo} "$@"; `;
   return ["sh", "-c", `PATH=/usr/bin:$PATH; ${asRoot}exec "$@"`, "sh", "python3", "-IBSc", loader, `trunkline-${name}`];
 }
 
@@ -136,7 +138,7 @@ export class ProgramSessions {
 
   of(prefix: readonly string[], program: Program): ProgramSession {
     if (this.#isClosed) return new ProgramSession(prefix, program);
-    const key = JSON.stringify([prefix, program.name, program.needsRoot]);
+    const key = JSON.stringify([prefix, program.name, program.root]);
     const known = this.#sessions.get(key);
     const session = known?.isUsable === true ? known : new ProgramSession(prefix, program, limits.idleMs);
     this.#sessions.set(key, session);

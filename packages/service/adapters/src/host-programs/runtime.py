@@ -1,7 +1,7 @@
 """What all programs on hosts have in common. See host-program.ts.
 
 Each line of standard input is a request in JSON, and gets one line as its answer. A program may also send events. It
-needs Python 3.6, writes no files, and ends with its input. Loading it has no effect: its function `main` starts it.
+needs Python 3.6, stores nothing, and ends with its input. Loading it has no effect: its function `main` starts it.
 """
 import ctypes, json, os, queue, signal, struct, threading, time
 from typing import Any, Callable, Dict, List
@@ -50,6 +50,14 @@ def start(work: Callable[..., object], *arguments: object) -> threading.Thread:
     return thread
 
 
+def set_title(words: List[str]) -> None:
+    """Overwrites the arguments of this process, whose addresses are fields 48 and 49 of its status (proc(5))."""
+    with open("/proc/self/stat") as file:
+        first, end = map(int, file.read().rpartition(")")[2].split()[45:47])
+    if first < end:
+        ctypes.memmove(first, "\0".join(words).encode()[: end - first - 1].ljust(end - first, b"\0"), end - first)
+
+
 def write_lines() -> None:
     try:
         for line in iter(lines.get, b""):
@@ -83,7 +91,7 @@ def create_watchdog() -> Callable[[], None]:
     return postpone
 
 
-def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lambda: None) -> None:
+def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lambda: None, finish_s: float = FINISH_S) -> None:
     """Answers requests until the input ends, the controller is silent or a signal arrives. Then runs `finish`."""
     global last_request
     postpone, last_request = create_watchdog(), time.monotonic()
@@ -98,7 +106,7 @@ def serve(handle: Callable[[Message], Message], finish: Callable[[], None] = lam
 
     writer = start(write_lines)
     wait_for(start(read_requests, handle), lambda: bool(signals) or time.monotonic() - last_request > ORPHAN_S)
-    deadline = time.monotonic() + FINISH_S
+    deadline = time.monotonic() + finish_s
     wait_for(start(finish), lambda: time.monotonic() > deadline)
     lines.put(b"")
     writer.join(FLUSH_S)

@@ -251,10 +251,16 @@ describe("the transfer of a VM", () => {
     return counter;
   };
 
-  it("prepares an ordinary migration with the requested limit if the relay does not start", async () => {
+  it("prepares nothing if the relay that must encrypt does not start", async () => {
+    const moving = hosts.prepare({ relay: { encrypts: true }, targetAddress: "127.0.0.2" });
+    await expect(moving).rejects.toThrow(/cannot be encrypted: the relay on \w+ ended.*--tls off/);
+    expect(hosts.calls).toEqual(["source: begin"]);
+  });
+
+  it("prepares an ordinary migration with the requested limit if a relay without encryption does not start", async () => {
     const requests: unknown[] = [];
     const transfer = await hosts.prepare(
-      { transport: "relay", targetAddress: "127.0.0.2", maxRateBps: 8 * 2 ** 20 },
+      { transport: "relay", relay: { encrypts: false }, targetAddress: "127.0.0.2", maxRateBps: 8 * 2 ** 20 },
       {
         domainMigratePrepare3Params: ({ params }) => {
           requests.push([
@@ -266,11 +272,8 @@ describe("the transfer of a VM", () => {
         },
       },
     );
-    expect(requests).toEqual([
-      ["tcp://127.0.0.1", "127.0.0.1", false],
-      ["tcp://127.0.0.2", "127.0.0.2", true],
-    ]);
-    expect(transfer.transportProblem?.()).toContain("the relay on source ended");
+    expect(requests).toEqual([["tcp://127.0.0.2", "127.0.0.2", true]]);
+    expect(transfer.transportProblem?.()).toMatch(/the relay on \w+ ended/);
   });
 
   it.each([
@@ -295,7 +298,7 @@ describe("the transfer of a VM", () => {
       { tls: { isRequired: false } },
       { domainMigratePrepare3Params: prepares.answer },
     );
-    expect([prepares.count, transfer.encryption().isEncrypted]).toEqual([2, false]);
+    expect([prepares.count, transfer.encryption().by]).toEqual([2, "none"]);
     expect(hosts.calls).toEqual(["source: begin", "source: go on ()", "source: begin"]);
   });
 
@@ -307,9 +310,9 @@ describe("the transfer of a VM", () => {
       { tls: { isRequired: false } },
       { domainMigratePerform3Params: copies.answer },
     );
-    expect(transfer.encryption().isEncrypted).toBe(true);
+    expect(transfer.encryption().by).toBe("qemu");
     await transfer.perform(never);
-    expect([copies.count, transfer.encryption().isEncrypted]).toEqual([2, false]);
+    expect([copies.count, transfer.encryption().by]).toEqual([2, "none"]);
     const begun = ["source: begin", "target: prepare (of begin)"];
     expect(hosts.calls).toEqual([...begun, "target: drop it ()", "source: go on ()", ...begun]);
   });

@@ -26,9 +26,11 @@ import { assert, messageOf, powerTimeoutMs, TrunklineError } from "@trunkline/mo
 import type { InventoryHost } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
+import { loopback, uriOf } from "../relay/qemu-places.ts";
+import type { Places } from "../relay/qemu-places.ts";
 import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
-import type { SwitchOverGuard } from "../switch-over/switch-over-guard.ts";
+import type { GuardedStream, SwitchOverGuard } from "../switch-over/switch-over-guard.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { hostError, remoteCodeOf, withoutProxyAnswer } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
@@ -53,21 +55,16 @@ export async function openTransfer(
   connections?: SshConnections,
   start?: HostPrograms,
 ): Promise<Transfer> {
-  const { transport, tls, mayPostCopy = false, recoversPostCopy = false } = options;
-  assert(
-    transport !== "relay" || (tls === undefined && !mayPostCopy && !recoversPostCopy),
-    "a relay carries neither TLS nor post-copy",
-  );
+  assert(options.relay === undefined || options.tls === undefined, "a relay does not carry QEMU's TLS");
   const dialling = [dial(source, signal, connections), dial(target, signal, connections)] as const;
   const dialled = await Promise.allSettled(dialling);
   try {
     const [from, to] = await Promise.all(dialling);
-    const relay = transport === "relay" ? start?.relay?.() : undefined;
     const transfer = new LibvirtTransfer(
       { host: source, connection: from },
       { host: target, connection: to },
       options,
-      relay,
+      start?.relay,
     );
     const guard = options.pauseLimitMs === undefined ? undefined : start?.guard?.();
     if (guard !== undefined) transfer.connectGuard(guard, signal);
@@ -92,13 +89,18 @@ class LibvirtTransfer implements Transfer {
   #transport: TransferOptions["transport"];
   #transportProblem: string | undefined;
   #relay: Relay | undefined;
+  readonly #startRelay: HostPrograms["relay"];
+  #hasLostRelay = false;
+  #hasRelayAborted = false;
   #guard: SwitchOverGuard | undefined;
   #guarded: Promise<Connection | undefined> | undefined;
   #guardProblem: string | undefined;
   /** The connection that has libvirt's job on the source. */
   #owner: Connection;
   #isPermitted = false;
-  #disksUri: string | undefined;
+  /** Where the QEMU that the next call concerns meets the relay. */
+  #places: Places | undefined;
+  #connections: number | undefined;
   #isPostCopy: boolean;
   #isPaused = false;
   #whyUnencrypted: string | undefined;
@@ -109,7 +111,7 @@ class LibvirtTransfer implements Transfer {
   #uri: string | null = null;
   #cookie: Uint8Array = emptyCookie;
 
-  constructor(source: Side, target: Side, options: TransferOptions, relay: Relay | undefined) {
+  constructor(source: Side, target: Side, options: TransferOptions, startRelay: HostPrograms["relay"]) {
     this.#source = source;
     this.#target = target;
     this.#owner = source.connection;
@@ -117,8 +119,9 @@ class LibvirtTransfer implements Transfer {
     this.#dom = domByUuid(options.vm);
     this.#isEncrypted = options.tls !== undefined;
     this.#transport = options.transport;
-    this.#relay = relay;
-    if (options.transport === "relay" && relay === undefined) this.#transportProblem = noShell;
+    this.#startRelay = startRelay;
+    this.#relay = options.relay && startRelay?.();
+    this.#connections = options.connections;
     this.#isPostCopy = options.recoversPostCopy === true;
   }
 
@@ -140,9 +143,9 @@ class LibvirtTransfer implements Transfer {
     return this.#guardProblem;
   }
 
-  encryption(): { readonly isEncrypted: boolean; readonly why?: string } {
-    const why = this.#whyUnencrypted;
-    return { isEncrypted: this.#isEncrypted, why };
+  encryption(): ReturnType<Transfer["encryption"]> {
+    if (this.#options.relay?.encrypts === true) return { by: "relay" };
+    return { by: this.#isEncrypted ? "qemu" : "none", why: this.#whyUnencrypted };
   }
 
   transportProblem(): string | undefined {
@@ -150,7 +153,7 @@ class LibvirtTransfer implements Transfer {
   }
 
   relayedBytes(): number | undefined {
-    return this.#relay?.sentBytes;
+    return this.#relay?.compresses === true ? this.#relay.sentBytes : undefined;
   }
 
   async begin(signal: AbortSignal): Promise<void> {
@@ -159,6 +162,8 @@ class LibvirtTransfer implements Transfer {
     await this.#preparePaused(signal);
     await this.#on(this.#source, "begin the migration", async ({ connection }) => {
       await this.#begin(connection, signal);
+    }).catch((error: unknown) => {
+      throw withTlsAdvice(error);
     });
   }
 
@@ -212,39 +217,63 @@ class LibvirtTransfer implements Transfer {
 
   async prepare(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "begun", "prepare follows begin");
-    try {
-      await this.#prepare(signal);
-    } catch (error) {
-      this.#giveUpFeature(error, signal);
-      return await this.#prepareAgain(signal);
+    const relay = await this.#listeningRelay(false, signal);
+    // The sender connects while the target's QEMU starts.
+    const [prepared, connected] = await Promise.allSettled([this.#prepare(signal), relay?.connect(signal)]);
+    if (prepared.status === "fulfilled" && connected.status === "fulfilled") {
+      this.#places = connected.value;
+      return;
     }
-    if (this.#relay !== undefined) await this.#connectRelay(this.#relay, signal);
+    if (prepared.status === "rejected") this.#giveUpFeature(prepared.reason, signal);
+    if (connected.status === "rejected") await this.#giveUpRelay(connected.reason, signal);
+    // Each attempt needs new sockets.
+    else if (relay !== undefined) await this.#restartRelay();
+    await this.#prepareAgain(signal);
   }
 
-  /** Points the source at the relay. If the relay does not work, prepares an ordinary migration instead. */
-  async #connectRelay(relay: Relay, signal: AbortSignal): Promise<void> {
-    const { targetAddress, disks } = this.#options;
+  /** Returns undefined if the migration has no relay, or continues without it. */
+  async #listeningRelay(isPeerToPeer: boolean, signal: AbortSignal): Promise<Relay | undefined> {
+    if (this.#options.relay === undefined || this.#hasLostRelay) return undefined;
     try {
-      assert(targetAddress !== undefined, "a relay needs the address of the target");
-      const ports = await relay.connect(targetAddress, this.#ports, signal);
-      this.#uri = `${migrationUriOf(loopback)}:${ports.memory}`;
-      this.#disksUri = disks && `${migrationUriOf(loopback)}:${ports.disks}`;
+      if (this.#relay === undefined) throw new TrunklineError("host.failed", noShell);
+      // Without an address, libvirt would use the target's name too.
+      const address =
+        this.#options.targetAddress ??
+        (await this.#target.connection.call("connectGetHostname", {}, withTimeout(signal))).hostname;
+      this.#places = await this.#relay.listen(address, isPeerToPeer, signal);
     } catch (error) {
-      signal.throwIfAborted();
-      await relay.close();
-      this.#transportProblem = messageOf(relay.failure ?? error);
-      this.#transport = this.#relay = undefined;
-      await this.#prepareAgain(signal);
+      await this.#giveUpRelay(error, signal);
     }
+    return this.#relay;
   }
 
-  /** Where the source's QEMU sends. libvirt reports the port for disks only in its cookie (qemu_migration_cookie.c). */
-  get #ports(): { readonly memory: number; readonly disks?: number } {
-    const ofDisks = (): number =>
-      this.#disksUri === undefined
-        ? portIn(new TextDecoder().decode(this.#cookie), /<nbd port='(\d+)'/)
-        : portIn(this.#disksUri, /:(\d+)$/);
-    return { memory: portIn(this.#uri ?? "", /:(\d+)$/), disks: this.#options.disks && ofDisks() };
+  /** @throws if the relay was to encrypt. Otherwise QEMU sends by itself, over one connection. */
+  async #giveUpRelay(error: unknown, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const why = messageOf((await this.#relay?.confirmedFailure()) ?? error);
+    await this.#relay?.close();
+    if (this.#options.relay?.encrypts === true)
+      throw new TrunklineError("host.failed", `the migration cannot be encrypted: ${why}; ${clearTextAdvice}`, {
+        cause: error,
+      });
+    this.#transportProblem = why;
+    this.#hasLostRelay = true;
+    this.#transport = this.#relay = this.#places = this.#connections = undefined;
+  }
+
+  async #restartRelay(): Promise<void> {
+    await this.#relay?.close();
+    this.#places = undefined;
+    this.#relay = this.#startRelay?.();
+  }
+
+  /** Where the source sends. libvirt reports the port for disks only in its cookie (qemu_migration_cookie.c). */
+  get #stream(): GuardedStream {
+    if (this.#relay !== undefined) return this.#relay.stream;
+    const host = /^tcp:\/*\[?(.*?)\]?:\d+$/.exec(this.#uri ?? "")?.[1] ?? "";
+    const ofDisks = this.#options.disks && portIn(new TextDecoder().decode(this.#cookie), /<nbd port='(\d+)'/);
+    const ports = [portIn(this.#uri ?? "", /:(\d+)$/), ...(ofDisks === undefined ? [] : [ofDisks])];
+    return { peers: ports.map((port) => ({ host, port })) };
   }
 
   async #prepareAgain(signal: AbortSignal): Promise<void> {
@@ -270,8 +299,8 @@ class LibvirtTransfer implements Transfer {
       this.#transportProblem = messageOf(error);
       return;
     }
-    if (!this.#isEncrypted || this.#options.tls?.isRequired !== false || signal.aborted) throw error;
-    if (!lacksCertificates(error)) throw withTlsAdvice(error);
+    const isOptional = this.#isEncrypted && this.#options.tls?.isRequired === false;
+    if (!isOptional || !lacksCertificates(error) || signal.aborted) throw withTlsAdvice(error);
     this.#isEncrypted = false;
     this.#whyUnencrypted = messageOf(error);
   }
@@ -309,20 +338,37 @@ class LibvirtTransfer implements Transfer {
         void this.dropTarget();
         throw this.#guard.failure;
       }
-      const failure = await this.#relay?.confirmedFailure();
-      if (failure !== undefined)
-        throw new TrunklineError(failure.code, `${failure.message}; --transport plain migrates without it`, {
-          cause: error,
-        });
+      await this.#throwFailureOfRelay(error);
       // The source reads its certificates here, before it sends any memory.
       this.#giveUpFeature(error, signal);
+      if (this.#relay !== undefined) await this.#restartRelay();
       await this.#prepareAgain(signal);
       await this.perform(signal);
     }
   }
 
+  async #throwFailureOfRelay(cause: unknown): Promise<void> {
+    const failure = await this.#relay?.confirmedFailure();
+    if (failure !== undefined) throw new TrunklineError(failure.code, failure.message, { cause });
+    if (this.#hasRelayAborted)
+      throw new TrunklineError("host.failed", `the connection to QEMU on ${this.#target.host.name} broke`, {
+        cause,
+      });
+  }
+
+  /** The relay hides a failure from a QEMU with several connections, which would crash. So the migration is cancelled. */
+  #abortIfRelayBreaks(copying: { readonly isOver: boolean }, signal: AbortSignal): void {
+    void this.#relay?.broken.then(async () => {
+      if (copying.isOver) return;
+      const abort = this.#source.connection.call("domainAbortJob", { dom: this.#dom }, withTimeout(signal));
+      this.#hasRelayAborted = true;
+      await Promise.allSettled([abort, this.#relay?.confirmedFailure().then(async () => await this.#relay?.close())]);
+    });
+  }
+
   async #perform(signal: AbortSignal): Promise<void> {
     const copying: { isOver: boolean; targetLost?: LibvirtError } = { isOver: false };
+    this.#abortIfRelayBreaks(copying, signal);
     void this.#target.connection.closed.then(async (reason) => {
       if (copying.isOver) return;
       copying.targetLost = reason;
@@ -361,9 +407,7 @@ class LibvirtTransfer implements Transfer {
       this.#goUnguarded(await connection.closed);
       return this.#owner;
     }
-    const host = /^tcp:\/*\[?(.*?)\]?:\d+$/.exec(this.#uri ?? "")?.[1] ?? "";
-    const ports = Object.values(this.#ports).flatMap((port: number | undefined) => port ?? []);
-    this.#guard?.watch({ host, ports, copiesDisks: disks !== undefined, limitMs });
+    this.#guard?.watch({ stream: this.#stream, copiesDisks: disks !== undefined, limitMs });
     return (this.#owner = connection);
   }
 
@@ -391,6 +435,7 @@ class LibvirtTransfer implements Transfer {
   async startPostCopy(signal: AbortSignal): Promise<void> {
     assert(this.#mayRunOnTarget, "post-copy needs the permit");
     assert(this.#options.mayPostCopy === true, "post-copy is started where both QEMUs were made ready for it");
+    await this.#relay?.beginPostCopy(AbortSignal.any([signal, systemClock.deadline(libvirtLimits.phaseCallMs)]));
     this.#isPostCopy = true;
     await this.#on(this.#source, "switch to post-copy", async ({ connection }) => {
       await connection.call("domainMigrateStartPostCopy", { dom: this.#dom, flags: 0 }, withTimeout(signal));
@@ -430,12 +475,15 @@ class LibvirtTransfer implements Transfer {
 
   async performPeerToPeer(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "nothing", "a peer-to-peer migration is one call");
-    assert(this.#relay === undefined, "only a client can put a relay between the hosts");
     const { targetPeerUri } = this.#options;
     assert(targetPeerUri !== undefined, "a peer-to-peer migration requires the target URI for the source host");
     await this.#setThrottleTrigger(this.#throttleTrigger, signal);
     await this.#preparePaused(signal);
-    const move = async (): Promise<void> =>
+    const copying = { isOver: false };
+    const move = async (): Promise<void> => {
+      const relay = await this.#listeningRelay(true, signal);
+      await relay?.connect(signal).catch(async (error: unknown) => await this.#giveUpRelay(error, signal));
+      this.#abortIfRelayBreaks(copying, signal);
       await this.#on(this.#source, "migrate the VM", async ({ connection }) => {
         const autoConverge = this.#options.autoConverge === undefined ? 0 : migrateFlags.autoConverge;
         const flags = this.#commonFlags | migrateFlags.peerToPeer | autoConverge;
@@ -448,18 +496,25 @@ class LibvirtTransfer implements Transfer {
         await connection.call("domainMigratePerform3Params", args, { signal, timeoutMs: null });
         this.#reached = "over";
       });
+    };
     const moved = move().catch(async (error: unknown) => {
+      await this.#throwFailureOfRelay(error);
       this.#giveUpFeature(error, signal);
+      if (this.#relay !== undefined) await this.#restartRelay();
       await move();
     });
-    await moved.catch(async (error: unknown) => {
-      // Reset the throttle trigger here, because `unwind` is not called after a peer-to-peer migration.
-      await this.#resetThrottleTrigger(signal);
-      throw error;
-    });
+    await moved
+      .finally(() => (copying.isOver = true))
+      .catch(async (error: unknown) => {
+        // Reset the throttle trigger here, because `unwind` is not called after a peer-to-peer migration.
+        await this.#resetThrottleTrigger(signal);
+        throw error;
+      });
   }
 
   async unwind(signal: AbortSignal): Promise<void> {
+    // A QEMU that has lost one of several connections can wait for it forever, and Finish would wait for that QEMU.
+    if (this.#connections !== undefined && this.#reached === "prepared") await this.dropTarget();
     await this.#cancelTransfer(signal);
     await this.#resetThrottleTrigger(signal);
   }
@@ -517,7 +572,7 @@ class LibvirtTransfer implements Transfer {
     const tls = this.#isEncrypted ? migrateFlags.tls : 0;
     const postCopy = mayPostCopy === true || recoversPostCopy === true ? migrateFlags.postCopy : 0;
     const resume = recoversPostCopy === true ? migrateFlags.postCopyResume : 0;
-    const parallel = this.#options.connections === undefined ? 0 : migrateFlags.parallel;
+    const parallel = this.#connections === undefined ? 0 : migrateFlags.parallel;
     const compressed = this.#options.compress === true || this.#transport === "zstd" ? migrateFlags.compressed : 0;
     const zeroCopy = this.#transport === "zero-copy" ? migrateFlags.zeroCopy : 0;
     // Without this flag, the target would run a guest that was paused.
@@ -576,18 +631,12 @@ class LibvirtTransfer implements Transfer {
   }
 
   #params(): TypedParam[] {
-    const { vmName, autoConverge, tls, mayPostCopy, recoversPostCopy } = this.#options;
-    const { targetAddress, maxRateBps } = this.#relay === undefined ? this.#options : behindRelay(this.#options);
-    const params = [typedParam.string("destination_name", vmName)];
-    // By default, QEMU and its NBD server accept memory and disks at all addresses, also at those that guests reach.
-    // A name is left out, because the target may resolve it to its loopback address.
-    const isOwnAddress = this.#relay !== undefined || this.#options.isBehindNat !== true;
-    if (targetAddress !== undefined && isIP(targetAddress) !== 0 && isOwnAddress)
-      params.push(typedParam.string(migrateParam.listenAddress, targetAddress));
-    if (this.#disksUri !== undefined) params.push(typedParam.string(migrateParam.disksUri, this.#disksUri));
-    if (this.#uri !== null) params.push(typedParam.string("migrate_uri", this.#uri));
-    else if (targetAddress !== undefined) params.push(typedParam.string("migrate_uri", migrationUriOf(targetAddress)));
-    if (maxRateBps !== undefined) params.push(typedParam.ullong("bandwidth", mibPerS(maxRateBps)));
+    const { vmName, autoConverge, tls, mayPostCopy, recoversPostCopy, maxRateBps } = this.#options;
+    const params = [typedParam.string("destination_name", vmName), ...this.#addressParams()];
+    if (maxRateBps !== undefined) {
+      const bps = this.#relay?.compresses === true ? unreachedBps : maxRateBps;
+      params.push(typedParam.ullong("bandwidth", mibPerS(bps)));
+    }
     if (maxRateBps !== undefined && (mayPostCopy === true || recoversPostCopy === true))
       params.push(typedParam.ullong(migrateParam.bandwidthPostCopy, mibPerS(maxRateBps)));
     if (this.#isEncrypted && tls?.certificateName !== undefined)
@@ -595,7 +644,7 @@ class LibvirtTransfer implements Transfer {
     // Without this list, libvirt copies every disk that is not marked as shareable, even disks on a SAN.
     for (const target of this.#options.disks?.targets ?? [])
       params.push(typedParam.string(migrateParam.migrateDisks, target));
-    const { connections } = this.#options;
+    const connections = this.#connections;
     if (connections !== undefined) params.push(typedParam.int(migrateParam.parallelConnections, connections));
     // QEMU's default level is 1, the fastest.
     if (this.#transport === "zstd") params.push(typedParam.string(migrateParam.compression, "zstd"));
@@ -605,6 +654,28 @@ class LibvirtTransfer implements Transfer {
         typedParam.int(migrateParam.autoConvergeIncrement, autoConverge.increment),
       );
     return params;
+  }
+
+  #addressParams(): readonly TypedParam[] {
+    const { targetAddress, isBehindNat = false } = this.#options;
+    const { memory, disks } = this.#places ?? {};
+    // By default, QEMU and its NBD server accept memory and disks at all addresses, also at those that guests reach.
+    // A name is left out, because the target may resolve it to its loopback address.
+    const own = isIP(targetAddress ?? "") === 0 || isBehindNat ? undefined : targetAddress;
+    const values =
+      memory === undefined
+        ? {
+            [migrateParam.listenAddress]: own,
+            migrate_uri: this.#uri ?? (targetAddress && migrationUriOf(targetAddress)),
+          }
+        : {
+            [migrateParam.listenAddress]: typeof memory === "number" ? loopback : undefined,
+            [migrateParam.disksUri]: disks === undefined ? undefined : uriOf(disks),
+            migrate_uri: uriOf(memory),
+          };
+    return Object.entries(values).flatMap(([name, value]) =>
+      value === undefined ? [] : typedParam.string(name, value),
+    );
   }
 
   async #on(side: Side, doing: string, work: (side: Side) => Promise<void>): Promise<void> {
@@ -632,23 +703,23 @@ const lacksCertificates = (error: unknown): boolean =>
 const lacksTransport = (error: unknown): boolean =>
   /does not accept value 'zstd'|'zero-copy-send' is not supported|cannot limit locked memory/.test(messageOf(error));
 
+const clearTextAdvice = "--tls off sends the VM in clear text";
+
 function withTlsAdvice(error: unknown): unknown {
-  if (!(error instanceof TrunklineError) || !/\bTLS\b|tls-creds|certificate|credentials/i.test(error.message))
-    return error;
-  const advice = "correct the TLS configuration, or send the memory unencrypted with --tls off";
+  if (!(error instanceof TrunklineError) || error.message.includes(clearTextAdvice)) return error;
+  if (!/TLS\b|tls-creds|certificate|credentials/i.test(error.message)) return error;
+  // libvirt's message for `migrate_tls_force` (qemu_migration.c).
+  const advice = error.message.includes("only with VIR_MIGRATE_TLS")
+    ? "--tls certificates uses QEMU's own TLS"
+    : `correct QEMU's TLS configuration; ${clearTextAdvice}`;
   return new TrunklineError(error.code, `${error.message}; ${advice}`, { cause: error, details: error.details });
 }
 
 /** IPv6 addresses need brackets (RFC 3986, 3.2.2). */
 const migrationUriOf = (address: string): string => `tcp://${isIPv6(address) ? `[${address}]` : address}`;
 
-const loopback = "127.0.0.1";
-
-/** The relay keeps the rate limit. QEMU gets one that it never reaches, in place of a limit stored with the VM. */
-const behindRelay = ({ maxRateBps }: TransferOptions): Pick<TransferOptions, "targetAddress" | "maxRateBps"> => ({
-  targetAddress: loopback,
-  maxRateBps: maxRateBps === undefined ? undefined : 1e13,
-});
+/** A relay that compresses keeps the rate limit. QEMU gets this one, in place of a limit stored with the VM. */
+const unreachedBps = 1e13;
 
 function portIn(text: string, pattern: RegExp): number {
   const port = pattern.exec(text)?.[1];

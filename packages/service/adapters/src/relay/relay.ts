@@ -1,57 +1,110 @@
 /**
- * Compresses one migration outside QEMU, which sees ordinary TCP connections for memory and disks:
+ * Encrypts and compresses one migration outside QEMU, which sees ordinary connections for memory and disks:
  *
- *   QEMU ─loopback─▶ sender ══ migration network ══▶ receiver ─loopback─▶ QEMU
+ *   QEMU ──▶ sender ══ TLS on the migration network ══▶ receiver ──▶ QEMU
  *
- * The receiver listens on the port that libvirt has reserved for the target's QEMU, so firewalls need no change. Unlike
- * Unix sockets, loopback needs neither root nor a change of QEMU's AppArmor profile. If one end stops, the other is
- * ended, and both QEMUs see a broken connection.
+ * The receiver listens on one of libvirt's migration ports, so firewalls need no change. The keys travel over the
+ * standard input of both ends, and reach no file, argument, log or store.
  */
-import { randomBytes } from "node:crypto";
-import { relayChunkBytes } from "@trunkline/migration";
-import type { TrunklineError } from "@trunkline/model";
+import { randomUUID } from "node:crypto";
+import { isIP } from "node:net";
+import { TrunklineError } from "@trunkline/model";
+import { defaultMigrationPorts } from "@trunkline/ports";
 import type { TransferBounds, TransferOptions, TransferProgress } from "@trunkline/ports";
 import { HostProgram } from "../host-programs/host-program.ts";
 import type { ProgramHost } from "../host-programs/host-program.ts";
+import type { GuardedStream } from "../switch-over/switch-over-guard.ts";
 import { systemClock } from "../system/system-clock.ts";
+import { oneTimeKeys } from "./one-time-keys.ts";
+import {
+  atSockets,
+  canUseSockets,
+  filesToRead,
+  loopback,
+  onLoopback,
+  pidFileOf,
+  socketPattern,
+} from "./qemu-places.ts";
+import type { HostFiles, Places } from "./qemu-places.ts";
 
-interface LanePorts {
-  readonly memory?: number;
-  readonly disks?: number;
-}
-
-export interface RelayAnswer {
-  readonly ports: LanePorts;
+interface Counters {
   /** Bytes on the wire. */
-  readonly sentBytes: Readonly<Record<keyof LanePorts, number>>;
+  readonly sentBytes: Readonly<Record<keyof Places, number>>;
+  /** Rate of the memory while the link was its bottleneck. 0: this has not happened. */
+  readonly linkBps: number;
 }
 
-type RelayOptions = Pick<TransferOptions, "vmName" | "maxRateBps" | "linkBps" | "disks">;
+/** Each request gets a part of these fields. */
+export interface RelayAnswer extends Counters, HostFiles {
+  readonly ports: Places;
+  /** Where the receiver listens. */
+  readonly address: string;
+  readonly port: number;
+  /** What the sender has agreed on with the receiver. null: clear text. */
+  readonly protocol: string | null;
+}
 
-/** Longest delay of a failed migration for the search of its cause. */
-const answerMs = 1_000;
-/** An end can hang before its watchdog runs. After this time, the migration continues without the relay. */
-const connectMs = 20_000;
+/** A connection has failed. */
+export interface RelayEvent {
+  /** Empty if a QEMU has broken it. */
+  readonly broke: string;
+  /** The source's QEMU notices nothing, and waits for the cancellation. */
+  readonly isHeld: boolean;
+}
+
+type RelayOptions = Omit<TransferOptions, "vm" | "isPersistent">;
+type End = HostProgram<RelayAnswer, RelayEvent>;
+
+const limits = {
+  /** Longest delay of a failed migration for the search of its cause. */
+  answerMs: 1_000,
+  /** An end can hang before its watchdog runs. */
+  startMs: 20_000,
+  /** A third of the records that one key of AES-GCM may protect (RFC 8446, 5.5). */
+  recordsPerKey: 2 ** 23,
+} as const;
 
 export class Relay {
-  /** Set if an end has stopped by itself. */
+  /** The first failure of an end or of the network. */
   failure: TrunklineError | undefined;
-  readonly #sender: HostProgram<RelayAnswer>;
-  readonly #receiver: HostProgram<RelayAnswer>;
+  /** Resolves if the migration must be cancelled, although the source's QEMU may not have noticed a failure. */
+  readonly broken: Promise<void>;
+  readonly #sender: End;
+  readonly #receiver: End;
   readonly #options: RelayOptions;
+  readonly #keys: ReturnType<typeof oneTimeKeys> | undefined;
+  readonly #title = ["python3", "trunkline-relay", "carry", randomUUID()];
+  readonly #subject: string;
   #maxRateBps: number | undefined;
-  #isEnding = false;
+  #isEnding: boolean;
+  #outlives: boolean;
   #closing: Promise<unknown> | undefined;
-  #sent: RelayAnswer["sentBytes"] = { memory: 0, disks: 0 };
+  #counters: Counters = { sentBytes: { memory: 0, disks: 0 }, linkBps: 0 };
+  #receiving: Pick<RelayAnswer, "address" | "port" | "ports"> | undefined;
+  #sending: Places | undefined;
 
-  /** Starts both ends, so that they are ready when the target's QEMU is. */
+  /** Starts both ends, so that they are ready when the migration has begun. */
   constructor(source: ProgramHost, target: ProgramHost, options: RelayOptions) {
+    const broken = Promise.withResolvers<void>();
+    this.broken = broken.promise;
     this.#options = options;
     this.#maxRateBps = options.maxRateBps;
-    this.#sender = new HostProgram(source, { name: "relay", label: ["send", options.vmName] });
-    this.#receiver = new HostProgram(target, { name: "relay", label: ["receive", options.vmName] });
+    this.#subject = `the relay from ${source.name} to ${target.name}`;
+    this.#isEnding = this.#outlives = options.recoversPostCopy === true;
+    const start = (host: ProgramHost, role: string): End => {
+      const onEvent = ({ broke, isHeld }: RelayEvent): void => {
+        if (broke !== "") this.#fail(new TrunklineError("host.failed", `the relay on ${host.name} failed: ${broke}`));
+        if (isHeld) broken.resolve();
+      };
+      return new HostProgram(host, { name: "relay", root: "optional", label: [role, options.vmName], onEvent });
+    };
+    this.#sender = start(source, "send");
+    this.#receiver = start(target, "receive");
+    this.#keys = options.relay?.encrypts === false ? undefined : oneTimeKeys();
+    this.#keys?.catch(() => undefined);
     void Promise.race([this.#sender.ended, this.#receiver.ended]).then((failure) => {
-      if (this.isOpen) this.failure = failure;
+      this.#fail(failure);
+      if (this.isOpen && !this.#outlives) broken.resolve();
       void this.close();
     });
   }
@@ -60,22 +113,63 @@ export class Relay {
     return this.#closing === undefined;
   }
 
+  /** Only a relay that compresses keeps the rate limit and counts the bytes, because QEMU knows neither then. */
+  get compresses(): boolean {
+    return this.#options.transport === "relay";
+  }
+
   get sentBytes(): number {
-    return this.#sent.memory + this.#sent.disks;
+    return this.#counters.sentBytes.memory + this.#counters.sentBytes.disks;
   }
 
   /**
-   * Proves that the sender reaches the receiver at `address`.
-   * @param qemuPorts where the target's QEMU listens on loopback.
-   * @returns where the sender listens on loopback.
+   * @param address the target's address or name on the migration network.
+   * @param isPeerToPeer libvirt then gives both QEMUs the same places, and the migration needs no controller.
+   * @returns where the target's QEMU must listen.
    */
-  async connect(address: string, qemuPorts: LanePorts, signal: AbortSignal): Promise<LanePorts> {
-    const bounded = AbortSignal.any([signal, systemClock.deadline(connectMs)]);
-    const settings = { secret: randomBytes(32).toString("hex"), chunkBytes: relayChunkBytes(this.#wireBps) };
-    const place = { address, port: qemuPorts.memory };
-    const send = { ...place, connections: { memory: 1, disks: this.#options.disks?.targets.length } };
-    await this.#receiver.ask({ settings, receive: { ...place, qemuPorts } }, bounded);
-    return (await this.#sender.ask({ settings: { ...settings, ...this.#rates }, send }, bounded)).ports;
+  async listen(address: string, isPeerToPeer: boolean, signal: AbortSignal): Promise<Places> {
+    const bounded = AbortSignal.any([signal, systemClock.deadline(limits.startMs)]);
+    const { isBehindNat = false, ports: { first, last } = defaultMigrationPorts } = this.#options;
+    this.#outlives ||= isPeerToPeer;
+    const qemuPorts = await this.#placesOn(isPeerToPeer ? [this.#receiver, this.#sender] : [this.#receiver], bounded);
+    // The target may resolve its own name to loopback.
+    const own = isIP(address) === 0 || isBehindNat ? null : address;
+    const receive = { address: own, port: first, lastPort: last, qemuPorts };
+    const tls = (await this.#keys)?.receiver;
+    const { port, ports } = await this.#receiver.ask({ settings: this.#settings, tls, receive }, bounded);
+    this.#receiving = { address, port, ports };
+    this.#sending = isPeerToPeer ? ports : undefined;
+    return ports;
+  }
+
+  /**
+   * Proves that the sender reaches the receiver, and that both have the keys of this migration. Follows `listen`.
+   * @returns where the source's QEMU must connect.
+   */
+  async connect(signal: AbortSignal): Promise<Places> {
+    const bounded = AbortSignal.any([signal, systemClock.deadline(limits.startMs)]);
+    const { vmName, disks, connections, mayPostCopy = false, recoversPostCopy = false } = this.#options;
+    // QEMU has one more connection than it has for pages. Post-copy may have one for urgent pages.
+    const memory = 1 + (connections ?? Number(mayPostCopy || recoversPostCopy));
+    const qemuPorts = this.#sending ?? (await this.#placesOn([this.#sender], bounded));
+    const { address, port } = this.#receiving ?? {};
+    const send = { address, port, qemuPorts, connections: { memory, disks: disks?.targets.length } };
+    const ofSender = { compresses: this.compresses, holds: connections !== undefined, pidFile: pidFileOf(vmName) };
+    const [settings, tls] = [{ ...this.#settings, ...this.#rates, ...ofSender }, (await this.#keys)?.sender];
+    const answer = await this.#sender.ask({ settings, tls, send }, bounded);
+    if (this.#options.relay?.encrypts !== false && answer.protocol !== "TLSv1.3")
+      throw new TrunklineError("host.failed", `${this.#subject} does not use TLS 1.3`);
+    this.#receiving &&= { ...this.#receiving, address: answer.address };
+    return (this.#sending = answer.ports);
+  }
+
+  /** What the guard watches, and ends if QEMU hears no abort. Follows `connect`. */
+  get stream(): GuardedStream {
+    const places = [this.#sending?.memory, this.#sending?.disks];
+    const { address: host = loopback, port = 0 } = this.#receiving ?? {};
+    const local = places.filter((place) => typeof place === "number").map((one) => ({ host: loopback, port: one }));
+    const sockets = places.filter((place) => typeof place === "string").map(socketPattern);
+    return { peers: [{ host, port }, ...local], sockets, processes: `^${this.#title.join(" ")}` };
   }
 
   /**
@@ -94,35 +188,59 @@ export class Relay {
     await this.#sender.ask({ settings: this.#rates }, signal);
   }
 
+  /** From now on the VM depends on the relay, which then runs without this process, and delays no page. */
+  async beginPostCopy(signal: AbortSignal): Promise<void> {
+    this.#isEnding = this.#outlives = true;
+    const settings = this.#settings;
+    const toSender = this.#sender.ask({ settings: { ...settings, ...this.#rates } }, signal);
+    await Promise.all([toSender, this.#receiver.ask({ settings }, signal)]);
+  }
+
   /** Replaces the bytes that QEMU has counted with those on the wire. */
   async onWire(progress: TransferProgress, signal: AbortSignal): Promise<TransferProgress> {
     await this.#count(signal);
-    return { ...progress, memorySentBytes: this.#sent.memory, diskSentBytes: progress.disks && this.#sent.disks };
+    const { memory, disks } = this.#counters.sentBytes;
+    return { ...progress, memorySentBytes: memory, diskSentBytes: progress.disks && disks };
   }
 
   /** Returns `failure` after asking both ends, because QEMU may notice a failure before ssh reports it. */
   async confirmedFailure(): Promise<TrunklineError | undefined> {
-    const signal = systemClock.deadline(answerMs);
+    const signal = systemClock.deadline(limits.answerMs);
     if (this.isOpen) await Promise.allSettled([this.#sender.ask({}, signal), this.#receiver.ask({}, signal)]);
     return this.failure;
   }
 
-  /** Never rejects. */
+  /** Never rejects. Breaks all connections, except in post-copy and between peers: these end when QEMU closes them. */
   async close(): Promise<void> {
     if (this.isOpen) this.#count(new AbortController().signal).catch(() => undefined);
     await (this.#closing ??= Promise.all([this.#sender.close(), this.#receiver.close()]));
   }
 
+  #fail(failure: TrunklineError): void {
+    if (this.isOpen) this.failure ??= failure;
+  }
+
+  async #placesOn(ends: readonly End[], signal: AbortSignal): Promise<Places> {
+    const hosts = await Promise.all(ends.map(async (end) => await end.ask({ read: filesToRead }, signal)));
+    const hasDisks = this.#options.disks !== undefined;
+    return hosts.every(canUseSockets) ? atSockets(this.#options.vmName, hasDisks) : onLoopback(hasDisks);
+  }
+
   async #count(signal: AbortSignal): Promise<void> {
-    this.#sent = (await this.#sender.ask({}, signal)).sentBytes;
+    this.#counters = await this.#sender.ask({}, signal);
   }
 
   get #wireBps(): number {
-    return Math.min(this.#maxRateBps ?? Infinity, this.#options.linkBps ?? Infinity);
+    return Math.min(this.#maxRateBps ?? Infinity, this.#counters.linkBps || (this.#options.linkBps ?? Infinity));
+  }
+
+  get #settings(): object {
+    const { recordsPerKey } = limits;
+    return { outlives: this.#outlives, title: [...this.#title, this.#options.vmName], recordsPerKey };
   }
 
   get #rates(): object {
-    const bps = this.#maxRateBps ?? null;
+    const bps = this.compresses ? (this.#maxRateBps ?? null) : null;
     return { memoryBps: this.#isEnding ? null : bps, disksBps: bps };
   }
 }

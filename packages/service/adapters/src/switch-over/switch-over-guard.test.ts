@@ -38,7 +38,7 @@ async function performed(
     await libvirt.remove();
   });
   const connection = await guard.connect(libvirt.host.uri, direct, signal);
-  guard.watch({ host: "127.0.0.1", ports: [1], copiesDisks: false, limitMs });
+  guard.watch({ stream: { peers: [{ host: "127.0.0.1", port: 1 }] }, copiesDisks: false, limitMs });
   const dom = { ...domByUuid(uuidOf(1)), name: "vm1" };
   await connection.call("domainMigratePerform3Params", { dom, targetUri: null, params: [], cookie, flags: 1 });
   const hasEnded = async (): Promise<void> => await expect.poll(() => libvirt.openConnections, patiently).toBe(1);

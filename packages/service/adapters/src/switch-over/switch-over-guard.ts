@@ -14,9 +14,16 @@ import { daemonSockets } from "../libvirt/open-libvirt.ts";
 const connectMs = 20_000;
 
 export interface GuardedStream {
-  /** Where the source's QEMU sends memory and disks. */
-  readonly host: string;
-  readonly ports: readonly number[];
+  /** Where the source's QEMU and its relay send memory and disks. */
+  readonly peers: readonly { readonly host: string; readonly port: number }[];
+  /** Patterns of the Unix sockets at which the relay gets the data. */
+  readonly sockets?: readonly string[];
+  /** Pattern of the command lines of the relay's processes that carry connections. */
+  readonly processes?: string;
+}
+
+interface GuardOrder {
+  readonly stream: GuardedStream;
   readonly copiesDisks: boolean;
   /** Longest pause without progress, and without a word from this process. */
   readonly limitMs: number;
@@ -83,8 +90,8 @@ export class SwitchOverGuard {
   }
 
   /** Call this before each Perform. */
-  watch(stream: GuardedStream): void {
-    this.#program.tell(stream);
+  watch(order: GuardOrder): void {
+    this.#program.tell(order);
   }
 
   /** After it has resolved, the guard never resumes the guest. It may be called again. */

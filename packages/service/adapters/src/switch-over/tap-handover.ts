@@ -49,7 +49,7 @@ export class TapHandover implements FrameHandover {
   /** Starts both ends, so that they are ready when the target's QEMU is. */
   constructor(source: TapHost, target: TapHost, vmName: string) {
     this.#hosts = [source, target];
-    const program = { name: "hand-over", label: [vmName], needsRoot: true } as const;
+    const program = { name: "hand-over", label: [vmName], root: "required" } as const;
     this.#giver = new HostProgram(target, program);
     this.#taker = new HostProgram(source, { ...program, onEvent: (frames) => this.#giver.tell(frames) });
     const signal = AbortSignal.any([this.#removed.signal, systemClock.deadline(limits.startMs)]);

@@ -69,7 +69,7 @@ export const hostSchema = z.strictObject({
       maxDowntimeMs: z.int().min(1).max(600_000).optional(),
       queue: z.boolean().optional(),
       postCopy: z.enum(["never", "asked", "allowed"]).optional(),
-      tls: z.enum(["off", "opportunistic", "required"]).optional(),
+      tls: z.enum(["off", "opportunistic", "required", "certificates"]).optional(),
       certificateName: z.string().min(1).optional(),
     })
     .refine(({ address, also }) => address !== undefined || also === undefined, {

@@ -4,7 +4,7 @@
  */
 import { endName } from "@trunkline/fabric";
 import type { Fabric, FabricDevice, FabricPort, FabricSettings, HostCard, Link, MeasuredVm } from "@trunkline/fabric";
-import type { HostChecks, HostNetworking, Known, NetworkUser, PathTest } from "@trunkline/migration";
+import type { HostChecks, HostNetworking, Known, NetworkUser } from "@trunkline/migration";
 import type {
   FoundGateway,
   HostName,
@@ -44,12 +44,6 @@ export interface Learned {
 /** By host and setting. */
 export type SettingsReadings = Map<string, { readonly atMs: number; readonly answer: Promise<Known<unknown>> }>;
 
-interface StartedPathTest {
-  readonly atMs: number;
-  readonly maxRateBps: number | undefined;
-  readonly result: Promise<Known<PathTest>>;
-}
-
 export class Knowledge {
   /** By the name of the switch or host. `StoredReadings` keeps them for the next process. */
   readonly readings = new Map<string, DeviceReading>();
@@ -62,8 +56,8 @@ export class Knowledge {
   readonly settingsOfTasks = new RecentMap<SettingsReadings>();
   /** The rate between two hosts at the last check of a migration, by source and target. */
   readonly pathRates = new RecentMap<number | undefined>();
-  /** The last test of the path between two hosts, by source and target. It may still run. */
-  readonly pathTests = new RecentMap<StartedPathTest>();
+  /** The last test whether a host can run the relay, unless it has failed. It may still run. */
+  readonly relayTests = new Map<HostName, { readonly atMs: number; readonly answer: Promise<Known<true>> }>();
   /** The results of each host's last regular checks that did not pass. */
   readonly hostChecks = new Map<HostName, HostChecks>();
   /** The copies of each VM at the last regular test. Undefined: this process has not tested yet. */

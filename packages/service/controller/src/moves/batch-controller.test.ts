@@ -232,7 +232,7 @@ describe("a batch on simulated hosts", () => {
   it("is cancelled as a whole: VMs stay on their source during the copy, and waiting migrations never start", async () => {
     await inVirtualTime(async (controllers) => {
       const { service, id } = await begun(controllers, moveSpec());
-      await controllers.clock.sleep(5_000, never);
+      await controllers.clock.sleep(3_000, never);
       const off = await service.batches.cancel(id, "bob");
       expect(off.calledOff).toEqual({ kind: "cancel", why: "the batch was cancelled by bob", by: "bob" });
       const batch = await controllers.endOf(id);

@@ -59,7 +59,7 @@ describe("a login without access to the files", () => {
 
   it("migrates after libvirt's pools have proven that the disk is shared", async () => {
     await play({ hosts: hostsWith({}), vms }, async ({ migrate }) => {
-      const { outcome, checks } = await (await migrate({}))();
+      const { outcome, checks } = await (await migrate({ tls: "certificates" }))();
       expect(outcome).toBe("completed");
       expect(checks).toContainEqual(expect.objectContaining({ rule: "disk-reachable", severity: "pass" }));
     });

@@ -1,9 +1,10 @@
 /** Plans the copy of a migration, and has `judgeVm` judge it. */
-import { firstSampleMs, memoryTraffic, renamesWithCopies } from "@trunkline/migration";
-import type { IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
-import { defined, settingsBetween } from "@trunkline/model";
+import { firstSampleMs, memoryTraffic, renamesWithCopies, streamOn } from "@trunkline/migration";
+import type { EncryptionQuestion, IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
+import { defined, encryptionPolicy, settingsBetween } from "@trunkline/model";
 import type {
   DirtySample,
+  EncryptionPolicy,
   HostName,
   Inventory,
   LinkTraffic,
@@ -14,6 +15,7 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import { lowCpuRatio } from "@trunkline/scheduler";
+import { readEncryption } from "../facts/host/relay-problem.ts";
 import { evpnMoves } from "../facts/network/evpn-moves.ts";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import { judgeVm } from "./judge-vm.ts";
@@ -42,7 +44,7 @@ export async function judgeMove(
       { ...question, purpose: "stopped-move" },
       async (facts) => {
         const user = linkUserOf(asked, memoryTraffic(facts.fabric, asked.source, asked.target));
-        const limits = { rateBps: grantedBps(context, user, facts), tls: securityOf(context, asked) };
+        const limits = { rateBps: grantedBps(context, user, facts), tls: plannedSecurity(policyOf(context, asked)) };
         return await planStoppedMove(world, asked, facts, limits, signal);
       },
       signal,
@@ -56,6 +58,9 @@ export async function judgeMove(
   const firstSample = isWatched ? dirtyRate.measure(vm.host, vm.id, firstSampleMs, signal) : Promise.resolve(known);
   const configured = withSettings(context, asked);
   const stream = streamOf(context, configured);
+  const encryption = readEncryption(world, [asked.source, asked.target], policyOf(context, asked), signal);
+  // Prevents an unhandled rejection if the facts fail first.
+  encryption.catch(() => undefined);
   const allowsParallel = (configured.connections ?? 1) > 1;
   // Copied disks would stay on the target, and accepted blocks are lifted when the migration begins.
   const mayListenLate =
@@ -67,8 +72,8 @@ export async function judgeMove(
     context,
     { ...question, purpose: "migration", stream, mayListenLate, allowsParallel },
     async (facts, isRefused) => {
-      const guest = { vm, facts, stream, isCandidate, firstSample: isRefused() ? undefined : firstSample };
-      return await planLiveCopy(context, configured, guest, signal);
+      const guest = { vm, facts, isCandidate, firstSample: isRefused() ? undefined : firstSample };
+      return await planLiveCopy(context, configured, guest, await encryption, signal);
     },
     signal,
   );
@@ -91,7 +96,6 @@ export async function judgeMove(
 interface Guest {
   readonly vm: VmObservation;
   readonly facts: MoveFacts;
-  readonly stream: StreamFacts;
   /** Load balancing only considers this migration. */
   readonly isCandidate: boolean;
   readonly firstSample: Promise<readonly DirtySample[]> | undefined;
@@ -104,7 +108,8 @@ interface LiveCopy extends PlannedCopy, Pick<JudgedMove, "request" | "predictWit
 async function planLiveCopy(
   context: MoveContext,
   asked: MoveRequest,
-  { vm, facts, stream, isCandidate, firstSample }: Guest,
+  { vm, facts, isCandidate, firstSample }: Guest,
+  encryption: EncryptionQuestion,
   signal: AbortSignal,
 ): Promise<LiveCopy> {
   const { world, store } = context;
@@ -134,7 +139,7 @@ async function planLiveCopy(
     isBusy: (cpuRatio ?? 0) > lowCpuRatio,
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
     isCandidate,
-    alongside: context.alongside,
+    encryption,
     idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
       await idleProcessorsOf(world, context, request, arrived, signal),
   };
@@ -149,7 +154,7 @@ async function planLiveCopy(
   const copyWith = ({ predicted, check }: Pick<typeof first, "predicted" | "check">): PlannedCopy => ({
     predicted,
     checks: [check, ...counted.checks],
-    stream: { ...stream, isSingleConnection: plan.connections === undefined },
+    stream: streamOn(facts, { ...predicted.transport, isRelayed: plan.isRelayed === true }, plan.connections ?? 1),
   });
   return {
     ...copyWith(first),
@@ -163,7 +168,7 @@ async function planLiveCopy(
         ...plan,
         // Post-copy needs a running guest, and the controller's own VM is migrated peer-to-peer whatever the request says.
         ...(isPaused || request.driver === "peer-to-peer" ? { postCopy: undefined } : {}),
-        tls: securityOf(context, request),
+        tls: plannedSecurity(encryption.policy),
         ...networkOf(world.inventory, request.target, facts),
       },
     },
@@ -180,38 +185,42 @@ function networkOf(
   { hosts }: Inventory,
   target: HostName,
   facts: MoveFacts,
-): Pick<TransferPlan, "targetAddress" | "isBehindNat"> {
-  const { targetAddress, isBehindNat } = facts.migrationNetwork;
+): Pick<TransferPlan, "targetAddress" | "isBehindNat" | "ports"> {
+  const { targetAddress, isBehindNat, ports } = facts.migrationNetwork;
   const declared = hosts.find(({ name }) => name === target)?.migration;
   const hasChoice = declared?.address === undefined || declared.also !== undefined;
-  return { ...(hasChoice && targetAddress !== undefined && { targetAddress }), ...(isBehindNat && { isBehindNat }) };
+  return {
+    ...(hasChoice && targetAddress !== undefined && { targetAddress }),
+    ...(isBehindNat && { isBehindNat }),
+    ...(ports && { ports }),
+  };
 }
 
 /** Fills in the options that the request leaves open. Some modes work only with one connection. */
 function withSettings(context: MoveContext, request: MoveRequest): MoveRequest {
   const settings = settingsBetween(context.world.inventory, context.policy, request);
-  const isSingle =
-    request.transport === "relay" || streamOf(context, { ...request, connections: 2 }).isSingleConnection;
+  const isSingle = streamOf(context, { ...request, connections: 2 }).isSingleConnection;
   const { maxDowntimeMs = settings.maxDowntimeMs, connections = isSingle ? undefined : settings.connections } = request;
   return { ...request, ...defined({ maxDowntimeMs, connections }) };
 }
 
+/** The stream before its transport is chosen: the facts must cover QEMU's TLS wherever that may be used. */
 function streamOf(context: MoveContext, request: MoveRequest): StreamFacts {
   const { mode, allowPostCopy, compress, connections = 1 } = request;
   const policy = postCopyPolicyOf(context.world.inventory, request);
   const mayPostCopy = policy !== "never" && (mode === "postcopy" || allowPostCopy === true || policy === "allowed");
   return {
-    isEncrypted: securityOf(context, request) !== "off",
+    isEncrypted: !["off", "on"].includes(policyOf(context, request)),
+    isHeldByRelay: true,
     mayPostCopy,
     isSingleConnection: mayPostCopy || compress === true || connections === 1,
   };
 }
 
-function securityOf({ world, policy }: MoveContext, { tls = "off", source, target }: MoveRequest): StreamSecurity {
-  const ends = world.inventory.hosts.filter(({ name }) => name === source || name === target);
-  const asked = [tls, policy.tls, ...ends.map(({ migration }) => migration?.tls ?? "off")];
-  return asked.includes("required") ? "required" : asked.includes("opportunistic") ? "opportunistic" : "off";
-}
+const policyOf = ({ world, policy }: MoveContext, { tls, source, target }: MoveRequest): EncryptionPolicy =>
+  encryptionPolicy(world.inventory, policy, [source, target], tls);
+
+const plannedSecurity = (policy: EncryptionPolicy): StreamSecurity => (policy === "on" ? "required" : policy);
 
 export const linkUserOf = (
   { id, vm, source, maxRateBps: askedBps, plan }: MoveRequest,

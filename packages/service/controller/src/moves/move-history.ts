@@ -12,11 +12,7 @@ const limits = {
 export const historyOf = (moves: readonly FinishedMove[]): readonly FinishedMove[] =>
   moves.slice(0, limits.historyMoves);
 
-/** Keeps the two newest uncompressed moves, because only they show the rate of a link that nothing describes. */
-export function recentOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
-  const uncompressed = moves.filter(({ copy }) => copy !== undefined && copy.compressedBytes === undefined).slice(0, 2);
-  return moves.filter((move, at) => at < limits.paceMoves || uncompressed.includes(move));
-}
+export const recentOf = (moves: readonly FinishedMove[]): readonly FinishedMove[] => moves.slice(0, limits.paceMoves);
 
 /** Returns the wanted moves, each with the mean number of moves that ran at the same time. */
 export function finishedBeside(
@@ -67,6 +63,7 @@ export function finished({ request, report }: JournalMove, runsOn?: HostName): r
       copy,
       memoryMiB: request.memoryMiB,
       connections: request.plan?.connections,
+      isRelayed: request.plan?.transport === "relay",
     },
   ];
 }

@@ -62,8 +62,7 @@ function refuseImpossible(world: RequestWorld, spec: PlacedMove): void {
       hint: "Omit `connections` or `compress` (--connections, --compress).",
     });
   if (
-    transport !== "auto" &&
-    transport !== "plain" &&
+    !["auto", "plain", "relay"].includes(transport) &&
     (compress === true || mode === "postcopy" || allowPostCopy === true)
   )
     throw new TrunklineError(

@@ -32,7 +32,13 @@ async function waitsOf(
     await service.start();
     for (const target of names.toReversed()) {
       await clock.sleep(120_000, never);
-      const spec = { ...defaultMoveOptions, ...options, vm: "web", target: hostName(target) };
+      const spec = {
+        ...defaultMoveOptions,
+        ...options,
+        transport: "plain" as const,
+        vm: "web",
+        target: hostName(target),
+      };
       const { request } = await service.moves.request(spec, "ann");
       const askedMs = clock.nowMs();
       for (

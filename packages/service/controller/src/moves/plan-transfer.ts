@@ -10,25 +10,28 @@ import {
   knownRateBps,
   longSampleMs,
   memoryPathBps,
-  needsPathTest,
   needsSynchronousWrites,
   paceOf,
   portWaitMsOf,
   predict,
   shortSampleMs,
-  unknown,
   usualDowntimeMs,
   withWorstLong,
   worstOf,
 } from "@trunkline/migration";
 import { defined, isDrillVm } from "@trunkline/model";
-import type { IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
+import type {
+  EncryptionQuestion,
+  IdleProcessors,
+  MoveFacts,
+  PredictionInput,
+  TransferChoice,
+} from "@trunkline/migration";
 import type { DirtySample, DiskCopy, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
-import { noShell, msSince } from "@trunkline/ports";
-import type { Journal, World } from "@trunkline/ports";
+import { msSince } from "@trunkline/ports";
+import type { Journal } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRates } from "../facts/dirty-rate-watch.ts";
-import { pathTestOf } from "../facts/network/path-test.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
 import type { JudgedMove } from "./judged-move.ts";
 import { finished, finishedBeside, historyOf, isSamePath, recentOf } from "./move-history.ts";
@@ -66,7 +69,7 @@ export async function planTransfer(
     isBusy,
     isQuiet,
     isCandidate,
-    alongside,
+    encryption,
     idleProcessors,
   }: {
     readonly facts: MoveFacts;
@@ -85,7 +88,7 @@ export async function planTransfer(
     readonly isQuiet: boolean;
     /** Load balancing tries one VM after another, so it measures longer only if this can change the verdict. */
     readonly isCandidate: boolean;
-    readonly alongside: readonly MoveRequest[];
+    readonly encryption: EncryptionQuestion;
     readonly idleProcessors: (arrived: readonly VmId[]) => Promise<readonly IdleProcessors[]>;
   },
   signal: AbortSignal,
@@ -104,7 +107,7 @@ export async function planTransfer(
   );
   const expectedBps = lowerOf(rateBps, roomBps);
   const [pace, portWaitMs] = [paceOf(onPath), portWaitMsOf(facts)];
-  const untested: PredictionInput = {
+  const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
@@ -121,33 +124,22 @@ export async function planTransfer(
     checksWithinRounds: facts.sourceHost.known && facts.sourceHost.value.hypervisorVersion.major >= 10,
     ...copiedDisksOf(disks, rateBps),
   };
-  const asked = { options: request, facts, input: untested, onPath, idle: [] };
-  // A refused migration has no first sample, and sends nothing.
-  const mayTest = !isPlanned && firstSample !== undefined;
-  const test = needsPathTest(asked)
-    ? await pathTestOf(world, { facts, maxRateBps: expectedBps, alongside, mayTest })
-    : undefined;
-  const known = { ...untested, testedBps: test?.bottleneck === "path" ? test.bps : undefined };
   const reachedBps = knownRateBps({ ...known, rateBps: declared });
   const isNarrow = reachedBps !== undefined && reachedBps < limits.narrowBps;
   world.knowledge.pathRates.set(
     `${request.source} ${request.target}`,
     isNarrow ? reachedBps : (declared ?? reachedBps),
   );
-  const hasRelayFailed = ofVm[0]?.request.plan?.transport === "relay" && ofVm[0].report?.outcome === "failed";
-  const question = { ...asked, input: known, hasRelayFailed, test };
-  // A copy that gains nothing from more threads does not need the load of the hosts.
+  const question = { ...encryption, options: request, facts, input: known, idle: [] };
+  // A copy that gains nothing from more connections does not need the load of the hosts.
   let transport = chooseTransport(question);
-  if (transport.kind !== "plain") {
+  if (transport.connections > 1) {
     const arrived = ofAny
       .filter(({ changedAt }) => msSince(world.clock, changedAt) < limits.arrivalMs)
       .map((move) => move.request.vm);
-    const loaded = { ...question, idle: await idleProcessors(arrived) };
-    transport = chooseTransport(loaded);
-    if (transport.kind === "relay" && test === undefined)
-      transport = chooseTransport({ ...loaded, relayProblem: await relayProblemOf(world, request, signal) });
+    transport = chooseTransport({ ...question, idle: await idleProcessors(arrived) });
   }
-  const input = { ...known, compression: transport.compression };
+  const input = { ...known, compression: transport.compression, relayBps: transport.relayBps };
   const { mode = "precopy" } = request;
   const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
@@ -230,20 +222,6 @@ export function declaredBps(
 
 export const lowerOf = (one: number | undefined, other: number | undefined): number | undefined =>
   one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
-
-async function relayProblemOf(
-  world: World,
-  { source, target }: MoveRequest,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const problems = await Promise.all(
-    [source, target].map(async (host) => {
-      const answer = (await world.system(host)?.canRelay(signal)) ?? unknown(noShell);
-      return answer.known ? undefined : `${host} cannot run the relay that compresses: ${answer.why}`;
-    }),
-  );
-  return problems.find((problem) => problem !== undefined);
-}
 
 function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined): Pick<PredictionInput, "disks"> {
   if (disks.length === 0) return {};

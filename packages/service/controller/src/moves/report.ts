@@ -1,4 +1,4 @@
-import { commandLine, countText, defined } from "@trunkline/model";
+import { commandLine, countText, defined, encryptionText } from "@trunkline/model";
 import type {
   HostName,
   CheckResult,
@@ -124,11 +124,12 @@ function reachOf(
 function encryptionEvidence({ encryption, state }: MoveRun, request: MoveRequest): readonly CheckResult[] {
   if (encryption === undefined || state.phase !== "completed") return [];
   const known = { rule: "stream-encrypted", subject: `${request.source} to ${request.target}` } as const;
-  const sent = request.guest === "off" ? "the disks were" : "the memory was";
-  if (encryption.isEncrypted) return [{ ...known, severity: "pass", message: `${sent} encrypted with TLS` }];
-  const message = `the memory was not encrypted: ${encryption.why ?? "reason unknown"}`;
-  const fix = `install certificates for memory streams on ${request.target} (trunkline help security, Encrypt migrations)`;
-  return [{ ...known, severity: "warn", message, fix }];
+  const { by, why } = encryption;
+  const hasDisks = request.plan?.disks !== undefined;
+  const sent = request.guest === "off" ? "the disks were" : hasDisks ? "memory and disks were" : "the memory was";
+  if (by !== "none") return [{ ...known, severity: "pass", message: `${sent} ${encryptionText[by]}, with TLS` }];
+  const fix = "give both hosts a shell with python3 (trunkline help security, Encrypt migrations)";
+  return why === undefined ? [] : [{ ...known, severity: "warn", message: `${sent} not encrypted: ${why}`, fix }];
 }
 
 function transportEvidence({ transportProblem }: MoveRun, { vmName, plan }: MoveRequest): readonly CheckResult[] {
@@ -295,7 +296,7 @@ function measuredOf(run: MoveRun, request: MoveRequest, handedOver: ReportInput[
     moveMs: run.moveMs,
     phases: run.phases,
     copy: run.copy,
-    ...defined({ savedByCompressionMs: savedByCompressionMs(run, request) }),
+    ...defined({ savedByCompressionMs: savedByCompressionMs(run, request), encryption: run.encryption?.by }),
     ...(run.curve.length === 0 ? {} : { curve: run.curve }),
     ...figures,
     ...verified?.client,

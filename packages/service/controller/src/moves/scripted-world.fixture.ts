@@ -95,7 +95,7 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
       source = { kind: "absent" };
       target = running("migrated");
     },
-    encryption: () => ({ isEncrypted: false }),
+    encryption: () => ({ by: "none" }),
     unwind: async () => {
       calls.push(`unwind@${recorded}`);
       if (isRunning(target)) return;

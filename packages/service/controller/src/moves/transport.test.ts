@@ -1,9 +1,8 @@
 /** The controller chooses the transport for simulated hosts that can compress, and learns from its migrations. */
-import { expect, it, vi } from "vitest";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { HostSpec, VmSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
@@ -19,7 +18,7 @@ async function thereAndBack(
   others: readonly VmSpec[] = [],
   as: "service" | "command" = "service",
   host: Partial<HostSpec> = {},
-  { testPath, onPrediction }: Pick<World, "testPath"> & { readonly onPrediction?: (ms: number) => void } = {},
+  { onPrediction }: { readonly onPrediction?: (ms: number) => void } = {},
 ): Promise<readonly MoveReport[]> {
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
@@ -38,7 +37,7 @@ async function thereAndBack(
     seed: 1,
     clock,
   });
-  const world = Object.create(cluster.connect("controller").world, { testPath: { value: testPath } }) as World;
+  const { world } = cluster.connect("controller");
   const service = new Service({ world, store, as, observeIntervalMs: 2_000, maxMoves: 4, log: silentLog });
   service.moveEvents.progress.listen(({ predictedMs = 0 }) => onPrediction?.(predictedMs));
   const reports: MoveReport[] = [];
@@ -64,7 +63,7 @@ it.each(["service", "command"] as const)(
   "a %s compresses, and predicts the second migration from the first",
   async (as) => {
     const reports = await thereAndBack({ compressionRatio: 4 }, [], as);
-    expect(kindsOf(reports)).toEqual(["zstd", "zstd"]);
+    expect(kindsOf(reports)).toEqual(["relay", "relay"]);
     const [first, second] = reports.map(
       ({ predicted, measured }) => (predicted?.bytes ?? 0) / (measured?.bytesSent ?? 0),
     );
@@ -73,29 +72,13 @@ it.each(["service", "command"] as const)(
   },
 );
 
-it("stops compressing a VM whose memory is incompressible", async () => {
-  expect(kindsOf(await thereAndBack({ compressionRatio: 1.01 }))).toEqual(["zstd", "plain"]);
-});
-
 it("takes no processors from a host whose guests need them all", async () => {
   const busy = { name: "build", host: "h2", memoryMiB: 1024, vcpus: 12, cpuDemand: 12 };
-  const [report] = await thereAndBack({}, [busy]);
-  expect(report?.predicted?.transport).toMatchObject({
-    kind: "plain",
+  const [, back] = await thereAndBack({ compressionRatio: 4 }, [busy]);
+  expect(back?.predicted?.transport).toMatchObject({
+    connections: 1,
     reason: expect.stringContaining("build already waits"),
   });
-});
-
-it.each([
-  [true, "relay"],
-  [false, "plain"],
-])("hosts with QEMU 10.0 and hasPython %s use the transport %s", async (hasPython, kind) => {
-  const hypervisorVersion = { major: 10, minor: 0, patch: 0 };
-  const reports = await thereAndBack({ compressionRatio: 4 }, [], "service", { hasPython, hypervisorVersion });
-  expect([kindsOf(reports), reports.map(({ runsOn }) => runsOn)]).toEqual([
-    [kind, kind],
-    ["h2", "h1"],
-  ]);
 });
 
 it("a running copy corrects a prediction that assumed the wrong compression", async () => {
@@ -105,10 +88,4 @@ it("a running copy corrects a prediction that assumed the wrong compression", as
   const errorOf = (ms = 0): number => Math.abs(ms / (report?.measured?.moveMs ?? 0) - 1);
   // A progress message is sent four times a second.
   expect([errorOf(predictions[0]) > 0.3, errorOf(predictions[12]) < 0.1]).toEqual([true, true]);
-});
-
-it("a test of the path that fails neither stops a migration nor changes its transport", async () => {
-  const testPath = vi.fn<() => Promise<never>>().mockRejectedValue(new TrunklineError("host.failed", "no python3"));
-  const reports = await thereAndBack({ compressionRatio: 4 }, [], "service", {}, { testPath });
-  expect([kindsOf(reports), testPath.mock.calls.length]).toEqual([["zstd", "zstd"], 2]);
 });

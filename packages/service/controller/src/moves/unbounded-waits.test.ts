@@ -27,7 +27,17 @@ const replacing = <Port extends object>(inner: Port, own: Partial<Port> = {}): P
   });
 
 async function migration(clock: VirtualClock, faults: Faults) {
-  const vms = [{ name: "vm1", host: "h1", memoryMiB: 2048, dirtyRateBps: 1e8, workingSetMiB: 64, persistent: true }];
+  const vms = [
+    {
+      name: "vm1",
+      host: "h1",
+      memoryMiB: 2048,
+      dirtyRateBps: 1e8,
+      workingSetMiB: 64,
+      compressionRatio: 1,
+      persistent: true,
+    },
+  ];
   const cluster = new SimulatedCluster({ hosts: plainHosts(hosts), ...oneSwitch(hosts, 1e9), vms, seed: 1, clock });
   const store = await openStore({ path: ":memory:", clock });
   const { world: inner } = cluster.connect("controller");

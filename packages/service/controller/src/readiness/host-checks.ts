@@ -1,11 +1,19 @@
 /** Runs those checks of a migration that depend only on the target, with the VMs of the cluster as examples. */
 import { dirname } from "node:path/posix";
 import type { Fabric } from "@trunkline/fabric";
-import { bridgeOfNic, bridgesForward, migrationNetwork, selinuxChecks, unknown } from "@trunkline/migration";
+import {
+  bridgeOfNic,
+  bridgesForward,
+  chooseEncryption,
+  migrationNetwork,
+  selinuxChecks,
+  unknown,
+} from "@trunkline/migration";
 import type { PlacedVm, UsedNetwork } from "@trunkline/migration";
-import { listText, namesOfHost, translatedPath } from "@trunkline/model";
-import type { CheckResult, DiskBacking, HostName, HostNames, Inventory } from "@trunkline/model";
+import { encryptionPolicy, listText, namesOfHost, translatedPath } from "@trunkline/model";
+import type { CheckResult, DiskBacking, HostName, HostNames, Inventory, MigrationSettings } from "@trunkline/model";
 import { nameOf } from "../facts/disks/disk-identity.ts";
+import { readEncryption } from "../facts/host/relay-problem.ts";
 import { readSelinuxDenials } from "../facts/host/selinux.ts";
 import { readBridgePaths } from "../facts/network/bridge-paths.ts";
 import { testMigrationPath } from "../facts/network/migration-path.ts";
@@ -32,6 +40,7 @@ export interface TestedCluster {
   /** See `sampleImages`. */
   readonly images: readonly DiskBacking[];
   readonly migrations: () => readonly OtherMigration[];
+  readonly settings: Pick<MigrationSettings, "tls">;
 }
 
 /** The hosts test each other in a ring. After a failure, the next one tries, because the fault may be the source's. */
@@ -91,6 +100,7 @@ export async function checkHost(
     ...(await checkBridges(cluster, host, signal)),
     ...selinuxChecks(host, await readSelinuxDenials(world, host, ownImages, signal)),
     ...(await checkPrograms(world, host, signal)),
+    ...(await checkEncryption(cluster, host, signal)),
   ].filter(({ severity }) => severity !== "pass");
 }
 
@@ -124,6 +134,21 @@ async function checkBridges(
       [...results.values()].flat().map((check) => [`${check.rule} ${check.subject} ${check.severity}`, check]),
     ).values(),
   ];
+}
+
+async function checkEncryption(
+  { world, settings }: TestedCluster,
+  host: HostName,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const policy = encryptionPolicy(world.inventory, settings, [host]);
+  if (policy === "off") return [];
+  const question = await readEncryption(world, [host], policy, signal);
+  const [chosen, about] = [chooseEncryption(question), { rule: "stream-encrypted", subject: host } as const];
+  if (typeof chosen !== "string") return [{ ...chosen, ...about, severity: "block" }];
+  if (question.relayProblem === undefined) return [];
+  const message = `${question.relayProblem}; it is unknown whether its QEMU has certificates to encrypt migrations`;
+  return [{ ...about, severity: "unknown", message }];
 }
 
 async function checkPrograms(

@@ -35,6 +35,7 @@ export interface ReadinessLoopOptions extends Pick<HostsToTest, "migrations"> {
   readonly observe: (signal: AbortSignal) => Promise<void>;
   readonly descriptions: VmDescriptions;
   readonly settings: NetworkSettings;
+  readonly migration?: HostsToTest["settings"];
 }
 
 export class ReadinessLoop {
@@ -103,7 +104,7 @@ export class ReadinessLoop {
     };
     try {
       await Promise.all([
-        testHosts(world, { hosts, vms, migrations }, signal),
+        testHosts(world, { hosts, vms, migrations, settings: this.#options.migration }, signal),
         ...testedClusters(world).map(async (cluster) => await testNodes(world, cluster, signal)),
       ]);
     } finally {

@@ -2,7 +2,7 @@
 import { migrationNetworkId, portsObservation, usedNetworks } from "@trunkline/migration";
 import type { HostChecks, NetworkTest, Observation, PlacedVm, UsedNetwork } from "@trunkline/migration";
 import { timestampAfter } from "@trunkline/model";
-import type { HostFacts, HostName, VmId } from "@trunkline/model";
+import type { HostFacts, HostName, MigrationSettings, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { OtherMigration } from "../facts/network/migration-ports.ts";
@@ -32,12 +32,13 @@ export interface HostsToTest {
   readonly hosts: readonly HostName[];
   readonly vms: readonly PlacedVm[];
   readonly migrations: () => readonly (OtherMigration & { readonly vm: VmId })[];
+  readonly settings?: Pick<MigrationSettings, "tls"> | undefined;
 }
 
 /** Adds the results to the world's knowledge. */
 export async function testHosts(
   world: InformedWorld,
-  { hosts, vms, migrations }: HostsToTest,
+  { hosts, vms, migrations, settings = {} }: HostsToTest,
   signal: AbortSignal,
 ): Promise<void> {
   const { knowledge, inventory } = world;
@@ -56,7 +57,16 @@ export async function testHosts(
   });
   const { bridges } = knowledge;
   const networks = usedNetworks(vms, bridges, inventory);
-  const cluster = { world, fabric, reading, networkings, networks, images: sampleImages(vms, inventory), migrations };
+  const cluster = {
+    world,
+    fabric,
+    reading,
+    networkings,
+    networks,
+    images: sampleImages(vms, inventory),
+    migrations,
+    settings,
+  };
   const startedAt = world.clock.timestamp();
   const ports = networks.flatMap((network) =>
     hosts.map((host) => portsObservation({ fabric, bridges, network, host }, startedAt)),
@@ -123,12 +133,13 @@ export async function testHostsOnce(
   given: World,
   observed: readonly Pick<HostFacts, "host" | "vms">[],
   signal: AbortSignal,
+  settings?: HostsToTest["settings"],
 ): Promise<ReadonlyMap<HostName, LabelledReadiness>> {
   const world = withKnowledge(given);
   const all = observed.flatMap(({ vms }) => vms.map((vm) => ({ ...vm, isLastSeen: false })));
   const { placed: vms } = await new VmDescriptions(world).read({ vms: all }, signal);
   const migrations = () => all.flatMap(({ id, power, host }) => (power === "paused" ? [{ vm: id, target: host }] : []));
-  await testHosts(world, { hosts: observed.map(({ host }) => host).toSorted(), vms, migrations }, signal);
+  await testHosts(world, { hosts: observed.map(({ host }) => host).toSorted(), vms, migrations, settings }, signal);
   const { hostChecks, bridges, networks: record } = world.knowledge;
   const used = usedNetworks(vms, bridges, world.inventory);
   const labels = new Map(used.map(({ id, label }) => [id, label]));

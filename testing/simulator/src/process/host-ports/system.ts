@@ -46,7 +46,9 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
       );
     }),
   canRelay: async (signal) =>
-    await line.ask<true>(signal, ({ spec }) => (spec.hasPython === true ? known(true) : unknown("python3 is missing"))),
+    await line.ask<true>(signal, ({ spec }) =>
+      spec.lacksRelay === true ? unknown("python3 is missing") : known(true),
+    ),
   cockpitPort: async (signal) => await line.ask(signal, () => known(null)),
   profile: async (signal) => {
     const host = await line.ask(signal, known);

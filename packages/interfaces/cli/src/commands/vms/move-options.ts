@@ -32,14 +32,11 @@ export function addMoveOptions(command: Command): Command {
     )
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
     .option("--max-downtime <ms>", "longest pause of the guest that QEMU aims for, such as 300 or 1s")
-    .option(
-      "--connections <n>",
-      "number of TCP connections (default: depends on the transport and the round-trip time)",
-    )
+    .option("--connections <n>", "number of TCP connections (default: as many as the link needs)")
     .option("--compress", "compress memory pages that are sent again; uses more CPU")
     .option("--transport <auto|plain|parallel|zstd|zero-copy|relay>", "how memory travels (trunkline help prediction)")
     .option("--mode <auto|precopy|auto-converge|postcopy>", "how memory is copied", "auto")
-    .option("--tls <off|opportunistic|required>", "encryption of the memory transfer")
+    .option("--tls <off|opportunistic|required|certificates>", "encryption of memory and disks (default: encrypted)")
     .option("--deadline <seconds>", "cancel the migration if the copy takes longer, such as 600 or 10m")
     .option(
       "--allow-postcopy",
@@ -128,8 +125,11 @@ function transportOf(text: string): MoveOptions["transport"] {
 const transports = ["auto", "plain", "parallel", "zstd", "zero-copy", "relay"] as const;
 
 function securityOf(text: string): StreamSecurity {
-  if (text === "off" || text === "opportunistic" || text === "required") return text;
-  throw new TrunklineError("usage.invalid", `--tls ${text} is not valid; choose off, opportunistic or required`);
+  if (text === "off" || text === "opportunistic" || text === "required" || text === "certificates") return text;
+  throw new TrunklineError(
+    "usage.invalid",
+    `--tls ${text} is not valid; choose off, opportunistic, required or certificates`,
+  );
 }
 
 const modes: readonly MoveMode[] = ["auto", "precopy", "auto-converge", "postcopy"];

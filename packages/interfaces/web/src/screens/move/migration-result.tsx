@@ -1,6 +1,6 @@
 /** Shows predicted and measured figures, the client outage, and what to do after a failure. */
 import { Alert } from "@patternfly/react-core";
-import { countText } from "@trunkline/model";
+import { countText, encryptionText } from "@trunkline/model";
 import type { Measured, MoveReport, Range } from "@trunkline/model";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -127,6 +127,7 @@ function Outage({ measured, evidence }: { readonly measured: Measured } & Pick<M
           switchLearnedMs === undefined ? unknown : `${duration(switchLearnedMs)} after the guest resumed`,
         ],
         ["Handed over", framesHandedOver === undefined ? unknown : countText(framesHandedOver, "frame")],
+        ...(measured.encryption === undefined ? [] : [["Sent", encryptionText[measured.encryption]] as const]),
         ...(packetsLost === undefined ? [] : [["Lost packets", String(packetsLost)] as const]),
       ]}
     />

@@ -148,6 +148,7 @@ export function readQemuConfig(text: string): QemuConfig {
     sharedFolders: [...folders.matchAll(/"([^"]+)"/g)].flatMap(([, folder]) => folder ?? []),
     runsAsRoot: user === "root" || user === "+0" || user === "0",
     lockManager: textSetting(settings, "lock_manager")?.replace(/^nop$/, "") || undefined,
+    forcesTls: /^\s*migrate_tls_force\s*=\s*1/m.test(settings),
     tlsPriority: textSetting(settings, "migrate_tls_priority") ?? textSetting(settings, "default_tls_priority"),
   };
 }

@@ -38,7 +38,6 @@ it("reports that the ports of a target without a shell are assumed", async () =>
   const test = await migrationPortTest(world, [h1, h2], [], new AbortController().signal);
   expect(await test("192.0.2.2", "long")).toEqual({
     isPortOpen: known(true),
-    sparePort: 49_215,
     arePortsAssumed: true,
   });
 });

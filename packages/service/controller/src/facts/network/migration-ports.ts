@@ -8,7 +8,7 @@ import type { HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell } from "@trunkline/ports";
 import type { PortRange, World } from "@trunkline/ports";
 
-type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress" | "closedPorts" | "sparePort"> & {
+type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress" | "closedPorts" | "ports"> & {
   readonly isPortOpen: Known<boolean>;
 };
 
@@ -40,14 +40,14 @@ export async function migrationPortTest(
     const firstFree = first + portsPerMigration * alongside.filter(({ target }) => target === to).length;
     if (firstFree > last) return { isPortOpen: unknown(`other migrations may use all migration ports of ${to}`) };
     const isOpen = await packets.isPortOpen(address, last, timeout, signal);
-    if (!isOpen.known || firstFree === last) return { isPortOpen: isOpen };
-    if (isOpen.value) return { isPortOpen: isOpen, ...(last >= firstFree + portsPerMigration && { sparePort: last }) };
+    if (!isOpen.known || isOpen.value || firstFree === last) return { isPortOpen: isOpen };
     return { isPortOpen: await packets.isPortOpen(address, firstFree, "brief", signal) };
   };
   const assumption = range.known && range.value.isAssumed === true ? { arePortsAssumed: true } : {};
   const listenAddress = range.known ? range.value.listenAddress : undefined;
+  const ports = range.known ? ownPorts(range.value) : {};
   return async (address, timeout) => {
-    const result = { listenAddress, ...(await test(address, timeout)), ...assumption };
+    const result = { listenAddress, ...ports, ...(await test(address, timeout)), ...assumption };
     const { isPortOpen } = result;
     if (!range.known || !isPortOpen.known || isPortOpen.value) return result;
     const { first, last } = range.value;
@@ -56,3 +56,6 @@ export async function migrationPortTest(
     return { ...result, closedPorts: { first, last, tools } };
   };
 }
+
+const ownPorts = ({ first, last }: PortRange): Pick<PortResult, "ports"> =>
+  first === defaultMigrationPorts.first && last === defaultMigrationPorts.last ? {} : { ports: { first, last } };

@@ -164,8 +164,7 @@ export class EffectRunner {
 
   get encryption(): ReturnType<Transfer["encryption"]> | undefined {
     const { plan } = this.#request;
-    if (plan?.diskRoute === "direct") return { isEncrypted: true };
-    return plan?.tls === undefined || plan.tls === "off" ? undefined : this.#transfer?.encryption();
+    return plan?.diskRoute === "direct" ? { by: "qemu" } : this.#transfer?.encryption();
   }
 
   get transportProblem(): string | undefined {
@@ -258,9 +257,10 @@ export class EffectRunner {
       linkBps: plan?.linkBps,
       targetAddress: plan?.targetAddress ?? target?.migration?.address,
       isBehindNat: plan?.isBehindNat,
+      ports: plan?.ports,
       targetPeerUri: target?.peerUri,
       ...rateBoundOf(request),
-      ...tlsOf(request, target?.migration),
+      ...routeOf(request, target?.migration),
       ...disksOf(request),
       ...(plan?.postCopy === undefined ? {} : { mayPostCopy: true }),
       ...path,
@@ -384,10 +384,14 @@ function disksOf({ copyStorage, plan }: MoveRequest): Pick<TransferOptions, "dis
   return { disks: { copy: copyStorage, targets: disks.map(({ target }) => target), synchronousWrites } };
 }
 
-function tlsOf({ plan, target }: MoveRequest, migration: MigrationEndpoint | undefined): Pick<TransferOptions, "tls"> {
-  if (plan?.tls === undefined || plan.tls === "off") return {};
-  const isRequired = plan.tls === "required";
-  return { tls: { isRequired, certificateName: migration?.certificateName ?? target } };
+function routeOf(
+  { plan, target }: MoveRequest,
+  migration: MigrationEndpoint | undefined,
+): Pick<TransferOptions, "tls" | "relay"> {
+  const { tls = "off", isRelayed = false } = plan ?? {};
+  if (isRelayed) return { relay: { encrypts: tls !== "off" } };
+  if (tls === "off") return {};
+  return { tls: { isRequired: tls !== "opportunistic", certificateName: migration?.certificateName ?? target } };
 }
 
 function failureOf(error: unknown): MoveFailure {

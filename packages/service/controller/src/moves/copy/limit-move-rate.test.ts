@@ -18,7 +18,14 @@ const spec: ClusterSpec = {
     migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
   })),
   ...oneSwitch(hosts, 1e9),
-  vms: ["vm1", "vm2"].map((name) => ({ name, host: "h1", memoryMiB: 1_024, dirtyRateBps: 1e6, workingSetMiB: 1 })),
+  vms: ["vm1", "vm2"].map((name) => ({
+    name,
+    host: "h1",
+    memoryMiB: 1_024,
+    dirtyRateBps: 1e6,
+    workingSetMiB: 1,
+    compressionRatio: 1,
+  })),
 };
 
 it("a changed rate limit applies to the remaining memory of a running migration, and to a waiting one", async () => {

@@ -78,6 +78,7 @@ describe("a copy whose dirty memory fits into the allowed downtime after 5,267 m
   it("is held behind a relay until QEMU has measured the rate of the link", async () => {
     expect(await steer(false, "relay")).toEqual([
       "0 ms: limit 1",
+      "5000 ms: the end is near",
       "5000 ms: rate of the link",
       "5100 ms: the end is near",
       "5100 ms: limit 50",

@@ -8,6 +8,7 @@ import {
   StallWatch,
   heldDowntimeMs,
   holdLeftMs,
+  isRateInflated,
   isRelayEnding,
   remeasureMs,
   usualDowntimeMs,
@@ -110,8 +111,8 @@ class Steering {
   readonly #ladder: DowntimeLadder | undefined;
   /** True until frames go to both hosts. QEMU must not pause the guest earlier. */
   #isHeld: boolean;
-  /** True while a relay makes the link seem faster to QEMU than it is. */
-  #isRateInflated: boolean;
+  /** True while the relay may compress, and QEMU has no limit of its own. */
+  #isBehindRelay: boolean;
   #pauseMs: number = limits.progressMs;
   #round = { number: 0, beganMs: 0 };
   readonly #nearEnd: () => void;
@@ -125,7 +126,7 @@ class Steering {
     this.#clock = world.clock;
     this.#request = request;
     this.#handover = handover;
-    this.#isRateInflated = isRelayed(request);
+    this.#isBehindRelay = isRelayed(request);
     const { plan } = request;
     if (plan?.downtimeRises === true) this.#ladder = new DowntimeLadder(plan.maxDowntimeMs, plan.firstDowntimeMs);
     this.#isHeld = handover?.needsHold === true && plan !== undefined;
@@ -133,12 +134,12 @@ class Steering {
   }
 
   async observe(progress: TransferProgress, signal: AbortSignal): Promise<void> {
-    if (this.#isRateInflated) return await this.#holdForRelay(progress, signal);
     const { elapsedMs, round, memoryRemainingBytes } = progress;
+    const isTime = this.#askForPostCopy !== undefined && round > 1;
+    if (this.#mustTakeOverLimit(progress) && !isTime) return await this.#holdForRelay(progress, signal);
     this.#ladder?.observe(elapsedMs, round, memoryRemainingBytes);
     if (round !== this.#round.number) this.#round = { number: round, beganMs: elapsedMs };
     const leftMs = holdLeftMs(progress, elapsedMs - this.#round.beganMs, this.#limitMs ?? usualDowntimeMs());
-    const isTime = this.#askForPostCopy !== undefined && round > 1;
     // Without the hold, QEMU may pause the guest before the next poll.
     if (isTime || leftMs <= (this.#isHeld ? 0 : limits.progressMs)) this.#nearEnd();
     if (this.#isHeld && (isTime || leftMs === 0)) {
@@ -154,13 +155,19 @@ class Steering {
     await this.#apply(heldDowntimeMs, signal);
   }
 
+  /** Only QEMU lifts a rate limit for the pause, and compression makes the link seem faster to QEMU than it is. */
+  #mustTakeOverLimit(progress: TransferProgress): boolean {
+    return this.#isBehindRelay && (this.#request.plan?.rateBps !== undefined || isRateInflated(progress));
+  }
+
   async #holdForRelay(progress: TransferProgress, signal: AbortSignal): Promise<void> {
     await this.hold(signal);
     if (!isRelayEnding(progress)) return;
+    this.#nearEnd();
     try {
       await this.#source.tune(this.#request.vm, { isEnding: true }, signal);
       await this.#clock.sleep(remeasureMs, signal);
-      this.#isRateInflated = false;
+      this.#isBehindRelay = false;
       this.#pauseMs = 0;
     } catch {
       // Ignore the error: either the copy is over, or the next poll tries again.

@@ -43,7 +43,8 @@ export function whyNoDetour(
 ): string | undefined {
   if (offline?.method !== "file") return "only whole files can, and only into a folder";
   const plain = [source, target].find((host) => world.hypervisor(host).uri.startsWith("qemu+tcp:"));
-  return plan?.tls === "required" && plain !== undefined ? `the connection to ${plain} is not encrypted` : undefined;
+  const mayBeClear = plain === undefined || (plan?.tls !== "required" && plan?.tls !== "certificates");
+  return mayBeClear ? undefined : `the connection to ${plain} is not encrypted, which only --tls off allows`;
 }
 
 export class StoppedDisks {
