@@ -20,13 +20,14 @@ const folder = "/run/libvirt/relay";
 /** `sun_path` of unix(7), without its final zero. */
 const longestPathBytes = 107;
 
-export const filesToRead = ["/run/libvirt/qemu/driver.pid", "/sys/fs/selinux/enforce"] as const;
-
 export const pidFileOf = (vmName: string): string => `/run/libvirt/qemu/${vmName}.pid`;
 
+/** @param vmName absent on the target, which has no process for the VM yet. */
+export const filesToRead = (vmName = "driver"): readonly string[] => [pidFileOf(vmName), "/sys/fs/selinux/enforce"];
+
 /** The first file proves that the shell and libvirt see the same /run. SELinux lets QEMU connect to ports, but not to the relay's sockets. */
-export const canUseSockets = ({ isRoot, texts: [driver = null, selinux] }: HostFiles): boolean =>
-  isRoot && driver !== null && selinux?.trim() !== "1";
+export const canUseSockets = ({ isRoot, texts: [pid = null, selinux] }: HostFiles): boolean =>
+  isRoot && pid !== null && selinux?.trim() !== "1";
 
 export const onLoopback = (hasDisks: boolean): Places => ({ memory: 0, ...(hasDisks && { disks: 0 }) });
 
