@@ -6,6 +6,7 @@ import { posix } from "node:path";
 import { importsOf } from "../repo-checks/imports.ts";
 import { isTest, isTestCode } from "../repo-checks/repository.ts";
 import type { SourceFile } from "../repo-checks/repository.ts";
+import { isSimulation } from "./parts.ts";
 import type { Part, Step } from "./parts.ts";
 
 const crashRunsEntry = "testing/crash-runs/src/index.ts";
@@ -24,7 +25,7 @@ export function affectedParts(
   return parts.filter((part) => {
     const reached = new Set(part.steps.flatMap((step) => filesOf(step, sources)));
     for (const path of reached) for (const next of graph.get(path) ?? []) reached.add(next);
-    const runsProgram = part.steps.some(({ kind }) => kind !== "simulate" && kind !== "properties");
+    const runsProgram = part.steps.some((step) => !isSimulation(step) && step.kind !== "properties");
     return changed.some((path) => {
       if (reached.has(path)) return true;
       if (isTest(path) || (isTestCode(path) && imported.has(path))) return false;
@@ -36,8 +37,9 @@ export function affectedParts(
 }
 
 /** Returns the files at which a step begins. */
-export function filesOf({ kind, value }: Step, sources: readonly SourceFile[]): readonly string[] {
-  if (kind === "simulate") return [crashRunsEntry];
+export function filesOf(step: Step, sources: readonly SourceFile[]): readonly string[] {
+  const { kind, value } = step;
+  if (isSimulation(step)) return [crashRunsEntry];
   if (kind === "bench") return [`testing/bench/src/${value}/index.ts`];
   if (kind === "properties" && value === "")
     return sources.flatMap(({ path, text }) => (isTest(path) && / from "fast-check";$/m.test(text) ? [path] : []));

@@ -16,6 +16,7 @@ import { countRun, failuresOf, readText } from "../repo-checks/count-tests.ts";
 import type { Counts } from "../repo-checks/count-tests.ts";
 import { isTypeScript, listFiles, readFiles } from "../repo-checks/repository.ts";
 import { affectedParts, filesOf, isManifest } from "./changes.ts";
+import { outputTo, withLogs } from "./logs.ts";
 import {
   isSimulation,
   namesOf,
@@ -44,6 +45,7 @@ const firstSeedMax = 900_000_000;
 const atIdlePriority = ["bash", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"', "-"];
 /** The exit code of a benchmark that only exceeded speed limits, which happens on a busy machine. */
 const missedTarget = 3;
+const lastOutputMs = 1_000;
 const labBenchmarks = new Set(["controllers", "fabric-truth", "migrate-command", "split-brain"]);
 const program = ["node", "dist/program/trunkline.mjs"];
 
@@ -166,7 +168,8 @@ async function runPart(part: Part): Promise<PartResult> {
   for (const step of part.steps) {
     let keepsLab = false;
     try {
-      counts.push(await runStep(step, seed, environment));
+      const title = `${part.name.split(" ")[0]}-${testNameOf(step)}`;
+      counts.push(await withLogs(title, async (added) => await runStep(step, seed, { ...environment, ...added })));
       // A failed file may have left its faults in the lab.
       keepsLab = counts.at(-1)?.failed === 0 && step !== part.steps.at(-1);
     } finally {
@@ -191,11 +194,12 @@ async function runStep(step: Step, seed: number, environment: Environment): Prom
   switch (kind) {
     case "file":
       return await vitest(value.endsWith(".web.test.ts") ? "web" : "lab", [value], environment);
-    case "generated": {
+    case "generated":
+    case "replay": {
       const replay = failed.map((one) => (one.cases === undefined ? one.seed : `${one.seed}:${one.cases}`)).join(" ");
       return await vitest("lab", [value], {
         ...environment,
-        TRUNKLINE_MINUTES: `${minutes}`,
+        ...(kind === "replay" ? { TRUNKLINE_SEED: "1", TRUNKLINE_MINUTES: "0" } : { TRUNKLINE_MINUTES: `${minutes}` }),
         TRUNKLINE_REPLAY: replay,
       });
     }
@@ -203,6 +207,8 @@ async function runStep(step: Step, seed: number, environment: Environment): Prom
       return await drawProperties(filesOf(step, readFiles(isTypeScript)), failed, seed, minutes);
     case "simulate":
       return await simulate(value, failed, seed, minutes);
+    case "seeds":
+      return await replaySeeds(value, failed, step.seeds ?? 0);
     case "bench": {
       const exitCode = await run(["npm", "run", "--silent", "bench", "--", value, "--quick"]);
       return countOne(title, exitCode === 0 || exitCode === missedTarget);
@@ -234,6 +240,20 @@ async function simulate(scenario: string, failed: readonly FailedSeed[], first: 
     for (const one of waiting) counts.push(await playScenario(replayOf(one), atIdlePriority));
     const seeds = `--seed ${first + at * seedsPerProcess} --seeds ${seedsPerProcess}`;
     counts.push(await playScenario(`${scenario} ${seeds} --within ${Math.ceil(minutes * 60)}`, atIdlePriority));
+  });
+  return sumOf(counts);
+}
+
+async function replaySeeds(scenario: string, failed: readonly FailedSeed[], count: number): Promise<Counts> {
+  const counts: Counts[] = [];
+  const share = Math.max(2, Math.ceil(count / availableParallelism()));
+  const fixed = Array.from(
+    { length: Math.ceil(count / share) },
+    (_, at) => `${scenario} --seed ${1 + at * share} --seeds ${Math.min(share, count - at * share)}`,
+  );
+  const waiting = [...fixed, ...failed.map(replayOf)].values();
+  await onEachProcessor(async () => {
+    for (const words of waiting) counts.push(await playScenario(words, atIdlePriority));
   });
   return sumOf(counts);
 }
@@ -286,10 +306,16 @@ function countOne(title: string, hasPassed: boolean): Counts {
 async function run([command = "", ...words]: readonly string[], added: Environment = {}, signal = interruption.signal) {
   signal.throwIfAborted();
   const env = { ...process.env, ...added };
-  const child = spawn(command, words, { env, detached: true, stdio: ["ignore", "inherit", "inherit"] });
+  const child = spawn(command, words, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  child.stdout.on("data", outputTo(process.stdout));
+  child.stderr.on("data", outputTo(process.stderr));
   const interrupt = (): void => void (child.pid !== undefined && process.kill(-child.pid, "SIGTERM"));
   signal.addEventListener("abort", interrupt);
+  const closed = once(child, "close").catch(() => undefined);
   await once(child, "exit").finally(() => signal.removeEventListener("abort", interrupt));
+  // A daemon that the command has started may keep its output open.
+  await Promise.race([closed, once(AbortSignal.timeout(lastOutputMs), "abort")]);
+  for (const stream of child.stdio) stream?.destroy();
   signal.throwIfAborted();
   return child.exitCode ?? 1;
 }

@@ -34,6 +34,7 @@ test("reads the settings and steps of a part", () => {
 test.each([
   ["simulat 5 x", "is unknown"],
   ["simulate x", "number of minutes"],
+  ["seeds x", "number of seeds"],
   ["simulate 5 x\na.lab.test.ts", "all or none"],
   ["", "needs steps"],
 ])("refuses the steps %j", (steps, message) => {
@@ -60,6 +61,13 @@ describe("the lists of the repository", () => {
     const ofSeeds = [...parseSeedSubjects(read("failed-seeds.list")).values()].flat();
     const subjects = [...listed.flatMap((part) => part.subjects), ...ofSeeds].filter((subject) => subject !== "*");
     expect(subjects.filter((subject) => !sources.some(({ path }) => `/${path}`.includes(subject)))).toEqual([]);
+  });
+
+  test("draw no new seed in the core, and replay each scenario there", () => {
+    const core = partsNamed(listed, ["core"]).flatMap((part) => part.steps);
+    const scenariosOf = (kind: string) => steps.filter((step) => step.kind === kind).map(({ value }) => value);
+    expect(core.filter(({ minutes }) => minutes !== undefined)).toEqual([]);
+    expect(core.map(({ value }) => value)).toEqual(expect.arrayContaining(scenariosOf("simulate")));
   });
 
   test("have a generated test for each failed seed", () => {

@@ -1,6 +1,6 @@
 /** Reads long-tests.list and failed-seeds.list, whose first lines describe their formats, and finds parts by name. */
 
-const stepKinds = ["file", "generated", "properties", "simulate", "bench", "package", "debian"] as const;
+const stepKinds = ["file", "generated", "replay", "properties", "simulate", "seeds", "bench", "package", "debian"] as const;
 
 export interface Step {
   readonly kind: (typeof stepKinds)[number];
@@ -8,6 +8,8 @@ export interface Step {
   readonly value: string;
   /** The time for new seeds. */
   readonly minutes?: number;
+  /** The number of fixed seeds, from 1 on. */
+  readonly seeds?: number;
   /** Further names that select this step. */
   readonly names: readonly string[];
 }
@@ -64,7 +66,7 @@ export const parseFailedSeeds = (list: string): readonly FailedSeed[] =>
 export const parseSeedSubjects = (list: string): ReadonlyMap<string, readonly string[]> =>
   new Map(wordsByLine(list).flatMap(([first, test = "", ...paths]) => (first === "subjects" ? [[test, paths]] : [])));
 
-export const isSimulation = ({ kind }: Step): boolean => kind === "simulate";
+export const isSimulation = ({ kind }: Step): boolean => kind === "simulate" || kind === "seeds";
 
 /** The name of a generated test in failed-seeds.list. */
 export const testNameOf = ({ kind, value }: Step): string => value.replaceAll(/^.*\/|\..*$/g, "") || kind;
@@ -92,8 +94,10 @@ function parseStep(line: readonly string[]): Step {
   if (/\.(?:lab|web)\.test\.ts$/.test(first)) return { kind: "file", value: first, names };
   const kind = stepKinds.find((one) => one === first);
   if (kind === undefined) throw new Error(`The step "${line.join(" ")}" is unknown.`);
-  if (!timedKinds.has(kind)) return { kind, value: second, names };
-  if (!/^\d+$/.test(second)) throw new Error(`The step "${line.join(" ")}" needs a number of minutes.`);
+  if (!timedKinds.has(kind) && kind !== "seeds") return { kind, value: second, names };
+  if (!/^\d+$/.test(second))
+    throw new Error(`The step "${line.join(" ")}" needs a number of ${kind === "seeds" ? "seeds" : "minutes"}.`);
+  if (kind === "seeds") return { kind, value: third, seeds: Number(second), names };
   return { kind, value: third, minutes: Number(second), names: kind === "simulate" ? [...names, third] : names };
 }
 

@@ -2,7 +2,8 @@
  * Removes a lab: its processes, its namespaces and its folder. Also removes labs that `up` left incomplete. Does
  * nothing if the lab does not exist.
  */
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, existsSync, globSync, readdirSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { removeCgroups } from "./containers/cgroups.ts";
 import { LabError } from "./lab-error.ts";
 import { KILL_TIMEOUT_MS } from "./limits.ts";
@@ -35,9 +36,17 @@ export async function labDown(options: LabDownOptions): Promise<boolean> {
     if (foreign.length > 0)
       process.emitWarning(`source addresses of no card or guest were sent: ${foreign.join("; ")}`, "ForeignSender");
     await unmountShared({ folder });
+    keepLogs(folder, process.env["TRUNKLINE_LAB_LOGS"]);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   });
   return true;
+}
+
+/** A test's lab is removed before anybody knows whether the test has failed. */
+function keepLogs(folder: string, kept: string | undefined): void {
+  if (kept === undefined) return;
+  for (const log of globSync(["*.log", "*/*.log", "*/log/**/*.log"], { cwd: folder }))
+    cpSync(join(folder, log), join(kept, basename(folder), log));
 }
 
 async function removeWorld(file: StateFile, options: LabDownOptions): Promise<void> {
