@@ -30,6 +30,7 @@ const globals: ReadonlySet<string> = new Set([
 
 const members: Readonly<Record<string, readonly string[]>> = {
   Date: ["now"],
+  Temporal: ["Now"],
   Math: ["random"],
   AbortSignal: ["timeout"],
 };

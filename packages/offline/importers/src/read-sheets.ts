@@ -1,7 +1,7 @@
 /** Finds the tables in files, folders and archives. The content decides about the format, not the name. */
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { TrunklineError, decodeText, messageOf, sizeText } from "@trunkline/model";
+import { TrunklineError, decodeText, messageOf, sizeText, unicodeEncodingOf } from "@trunkline/model";
 import { limits } from "./limits.ts";
 import { readCsv } from "./tables/read-csv.ts";
 import { readList } from "./tables/read-list.ts";
@@ -124,9 +124,7 @@ function* textsOf(content: PackedFile): Generator<string> {
   }
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   for (const chunk of content.chunks()) {
-    const [first, second] = chunk;
-    const encoding = first === 0xff || second === 0 ? "utf-16le" : first === 0xfe || first === 0 ? "utf-16be" : "utf-8";
-    decoder ??= new TextDecoder(encoding, { fatal: true });
+    decoder ??= new TextDecoder(unicodeEncodingOf(chunk), { fatal: true });
     yield decoder.decode(chunk, { stream: true });
   }
 }

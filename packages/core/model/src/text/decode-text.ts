@@ -48,20 +48,20 @@ function decodeUnicode(bytes: Uint8Array): string | undefined {
   const isLittleEndian = first === 0xff && second === 0xfe && third === 0 && fourth === 0;
   if (isLittleEndian || (first === 0 && second === 0 && third === 0xfe && fourth === 0xff))
     throw notText("it is in UTF-32", "Save it as UTF-8.");
-  if (first === 0xff && second === 0xfe) return utf16("utf-16le", bytes);
-  if (first === 0xfe && second === 0xff) return utf16("utf-16be", bytes);
-  // Without a byte order mark, the first character is ASCII, so the position of its NUL byte shows the byte order
-  // (YAML 1.2.2, section 5.2).
-  if (first !== undefined && first !== 0 && second === 0) return utf16("utf-16le", bytes);
-  if (first === 0 && second !== undefined && second !== 0) return utf16("utf-16be", bytes);
-  return decoded("utf-8", bytes);
+  const encoding = unicodeEncodingOf(bytes);
+  const text = decoded(encoding, bytes);
+  if (text !== undefined || encoding === "utf-8") return text;
+  throw notText("it begins in UTF-16, but is cut off or contains other data", "Save it as UTF-8.");
 }
 
-function utf16(encoding: "utf-16le" | "utf-16be", bytes: Uint8Array): string {
-  const text = decoded(encoding, bytes);
-  if (text !== undefined) return text;
-  const name = encoding.slice(0, 6).toUpperCase();
-  throw notText(`it begins in ${name}, but is cut off or contains other data`, "Save it as UTF-8.");
+/**
+ * Without a byte order mark, the first character is ASCII, so the position of its NUL byte shows the byte order
+ * (YAML 1.2.2, section 5.2).
+ */
+export function unicodeEncodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  if (first === undefined || second === undefined) return "utf-8";
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
+  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? "utf-16be" : "utf-8";
 }
 
 function decodeDeclared(bytes: Uint8Array): string {

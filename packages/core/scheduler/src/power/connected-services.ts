@@ -61,6 +61,6 @@ function ruleOf(entry: string): (port: number, programs: readonly string[]) => b
   if (first !== undefined) return (port) => port >= Number(first) && port <= Number(last);
   // Linux cuts the names of programs to 15 characters.
   const parts = entry.includes("*") ? entry.split("*") : [entry.slice(0, 15)];
-  const pattern = new RegExp(`^${parts.map((part) => part.replaceAll(/\W/g, "\\$&")).join(".*")}$`);
+  const pattern = new RegExp(`^${parts.map((part) => RegExp.escape(part)).join(".*")}$`);
   return (_, programs) => programs.some((name) => pattern.test(name));
 }

@@ -1,4 +1,5 @@
 /** Hours in which hosts may sleep, such as `mon-fri 19:00-07:00` or `sat-sun`. Outside of them all hosts stay awake. */
+/// <reference lib="esnext.temporal" />
 
 const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 const form = /^(?<first>[a-z]{3})(?:-(?<last>[a-z]{3}))?(?: (?<from>\d\d:\d\d)-(?<until>\d\d:\d\d))?$/;
@@ -31,10 +32,10 @@ export function whyAllAwake(hours: readonly string[], timeZone: string, at: stri
 /** @param hours empty: always. */
 export function isWithinHours(hours: readonly string[], timeZone: string, at: string): boolean {
   if (hours.length === 0) return true;
-  const { day, minute } = localTime(at, timeZone);
+  const { dayOfWeek, hour, minute } = Temporal.Instant.from(at).toZonedDateTimeISO(timeZone);
   return hours.some((text) => {
     const parsed = parseHours(text);
-    return parsed !== undefined && covers(parsed, day, minute);
+    return parsed !== undefined && covers(parsed, dayOfWeek - 1, hour * 60 + minute);
   });
 }
 
@@ -43,19 +44,6 @@ function covers({ first, last, from, until }: Hours, day: number, minute: number
     first <= last ? each >= first && each <= last : each >= first || each <= last;
   if (from < until) return isDay(day) && minute >= from && minute < until;
   return (isDay(day) && minute >= from) || (isDay((day + 6) % 7) && minute < until);
-}
-
-function localTime(at: string, timeZone: string): { readonly day: number; readonly minute: number } {
-  const format = new Intl.DateTimeFormat("en-GB", {
-    timeZone,
-    weekday: "short",
-    hour: "2-digit",
-    minute: "2-digit",
-    hourCycle: "h23",
-  });
-  const parts = new Map(format.formatToParts(new Date(at)).map(({ type, value }) => [type, value]));
-  const day = days.findIndex((name) => name === parts.get("weekday")?.toLowerCase());
-  return { day, minute: Number(parts.get("hour")) * 60 + Number(parts.get("minute")) };
 }
 
 const dayMinutes = 1_440;

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { SavedFile } from "@trunkline/importers";
-import { messageOf, TrunklineError } from "@trunkline/model";
+import { messageOf, TrunklineError, unicodeEncodingOf } from "@trunkline/model";
 
 export interface SavedFiles {
   readonly files: readonly SavedFile[];
@@ -73,11 +73,9 @@ const tooLarge = (amount: string): TrunklineError =>
  * banners in any encoding, so text that is not Unicode is read as Latin-1.
  */
 function textOf(bytes: Buffer): string {
-  const [first, second, third, fourth] = bytes;
-  if ((first === 0xff && second === 0xfe) || (second === 0 && fourth === 0))
-    return new TextDecoder("utf-16le").decode(bytes);
-  if ((first === 0xfe && second === 0xff) || (first === 0 && third === 0))
-    return new TextDecoder("utf-16be").decode(bytes);
+  // Telnet may begin a recording with a carriage return and a NUL.
+  const encoding = bytes[0] === 0x0d && bytes[3] !== 0 ? "utf-8" : unicodeEncodingOf(bytes);
+  if (encoding !== "utf-8") return new TextDecoder(encoding).decode(bytes);
   const text = isUtf8(bytes) ? bytes.toString("utf8") : bytes.toString("latin1");
   // Telnet sends a NUL after a carriage return.
   if (text.slice(0, 1024).replaceAll("\r\0", "").includes("\0")) throw new Error("it is not a text file");

@@ -1,18 +1,18 @@
 /** Colours that `terminalText` lets through. */
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { printable } from "@trunkline/model";
 import { ownEscape } from "./lines.ts";
 
 const own =
-  (colour: (text: string) => string) =>
+  (colour: Parameters<typeof styleText>[0]) =>
   (text: string): string =>
-    colour(printable(text)).replaceAll("\u001B[", ownEscape);
+    styleText(colour, printable(text)).replaceAll("\u001B[", ownEscape);
 
 export const colours = {
-  bold: own(pc.bold),
-  cyan: own(pc.cyan),
-  dim: own(pc.dim),
-  green: own(pc.green),
-  red: own(pc.red),
-  yellow: own(pc.yellow),
+  bold: own("bold"),
+  cyan: own("cyan"),
+  dim: own("dim"),
+  green: own("green"),
+  red: own("red"),
+  yellow: own("yellow"),
 } as const;

@@ -28,7 +28,6 @@ async function outputOf(work: () => unknown): Promise<string> {
 }
 
 it("our colours and line breaks stay, and those of a value become text", () => {
-  // picocolors decides once for each process whether it uses colours.
   const script = `import { colours } from "./colours.ts";
     import { terminalText } from "./lines.ts";
     const foreign = process.argv[1];

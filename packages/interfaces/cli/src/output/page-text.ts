@@ -1,7 +1,7 @@
+import { styleText } from "node:util";
 import { stripVTControlCharacters } from "node:util";
 import { Marked } from "marked";
 import type { Token, Tokens } from "marked";
-import pc from "picocolors";
 import { commandLine } from "@trunkline/model";
 
 export interface IndexRow {
@@ -46,7 +46,7 @@ function blocks(tokens: readonly Token[], width: number): readonly string[] {
 function blockText(token: Token, width: number): string {
   switch (token.type) {
     case "heading":
-      return pc.bold(inline(token.tokens ?? [], false));
+      return styleText("bold", inline(token.tokens ?? [], false));
     case "paragraph":
     case "text":
       return wrapped(inline(token.tokens ?? []), width).join("\n");
@@ -80,9 +80,9 @@ function inline(tokens: readonly Token[], isPointing = true): string {
 function inlineText(token: Token, isPointing: boolean): string {
   switch (token.type) {
     case "strong":
-      return eachWord(inline(token.tokens ?? [], isPointing), pc.bold);
+      return eachWord(inline(token.tokens ?? [], isPointing), "bold");
     case "codespan":
-      return eachWord((token as Tokens.Codespan).text, pc.cyan);
+      return eachWord((token as Tokens.Codespan).text, "cyan");
     case "link":
       return linkText(token as Tokens.Link, isPointing);
     case "image":
@@ -104,13 +104,13 @@ function linkText({ href, tokens }: Tokens.Link, isPointing: boolean): string {
   const topic = topicOf(href);
   if (!isPointing) return words;
   if (topic === undefined) return /^https?:/.test(href) && plain !== href ? `${words} (${href})` : words;
-  const command = eachWord(commandLine`trunkline help ${topic}`, pc.cyan);
+  const command = eachWord(commandLine`trunkline help ${topic}`, "cyan");
   return plain === `${topic}.md` ? command : `${words} (see: ${command})`;
 }
 
 /** Colours each word separately, so that a line can end after any word. */
-const eachWord = (text: string, colour: (word: string) => string): string =>
-  text.replaceAll(/\S+/g, (word) => colour(word));
+const eachWord = (text: string, colour: "bold" | "cyan"): string =>
+  text.replaceAll(/\S+/g, (word) => styleText(colour, word));
 
 const indented = (text: string, by: string): string => text.replaceAll(/^(?=.)/gm, by);
 
@@ -133,7 +133,7 @@ const gap = "  ";
 
 function tableText({ header, rows }: Tokens.Table, width: number): string {
   const cells = [
-    header.map(({ tokens }) => eachWord(inline(tokens, false), pc.bold)),
+    header.map(({ tokens }) => eachWord(inline(tokens, false), "bold")),
     ...rows.map((row) => row.map(({ tokens }) => inline(tokens))),
   ];
   const natural = header.map((_, at) => Math.max(...cells.map((row) => lengthOf(row[at] ?? ""))));
