@@ -91,8 +91,8 @@ export const commandGroups: readonly CommandGroup[] = [
   ]),
   ...under("Network and storage:", [
     {
-      commands: ["fabric"],
-      aliases: ["network"],
+      commands: ["network"],
+      aliases: ["fabric"],
       load: async () => (await import("./commands/network/fabric.ts")).addFabricCommands,
     },
     { commands: ["switch"], load: async () => (await import("./commands/network/switch.ts")).addSwitchCommands },

@@ -11,7 +11,6 @@ const mark = /^\[\/\/\]: # \(options: ([a-z -]+)\)\n\n/gm;
 
 /** Commands of earlier releases, and the names under which the page lists them. */
 const currentNames: ReadonlyMap<string, string> = new Map([
-  ["fabric", "network"],
   ["switch", "network switch"],
   ["power-control", "host power"],
   ["power-account", "host power account"],

@@ -27,7 +27,7 @@ describe("the command tree", () => {
       (await outlinedProgram(which)).helpInformation().match(/(?<=^ {2})[a-z][\w-]+/gm);
     expect(await listed("main")).toEqual(mainCommands);
     expect(await listed("all")).toHaveLength(outline.length - secondNames.length);
-    expect(await namesIn("network", "check")).toEqual(["fabric"]);
+    expect(await namesIn("fabric", "check")).toEqual(["network"]);
   });
 
   it("has the same descriptions as its outline", async () => {

@@ -29,10 +29,7 @@ it.each([
   ["drs", "query.someField: is missing", "some field: is missing"],
 ])("an invalid request of `%s` names the option or argument", async (line, field, message) => {
   const details = { fields: [field] };
-  const error = new TrunklineError("request.invalid", `invalid request: ${field}`, {
-    details,
-    hint: "/api/v1/openapi.json describes the API.",
-  });
+  const error = new TrunklineError("request.invalid", `invalid request: ${field}`, { details });
   expect(inTermsOf(await parsed(line), error)).toMatchObject({
     code: "request.invalid",
     message,

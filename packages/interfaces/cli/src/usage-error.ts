@@ -20,8 +20,7 @@ export function inTermsOf(command: Command, error: unknown): unknown {
   }
   const fields = Array.isArray(details["fields"]) ? details["fields"].map(String) : [];
   const message = fields.length === 0 ? error.message : fields.map((field) => fieldText(command, field)).join("; ");
-  // Controllers of earlier versions refer to the description of the API.
-  const isGeneral = error.hint === errorTable[code].hint || error.hint.includes("/api/");
+  const isGeneral = error.hint === errorTable[code].hint;
   const hint = isGeneral ? `For help, see: ${commandName(command)} --help` : error.hint;
   return new TrunklineError(code, message, { hint, details, cause: error });
 }

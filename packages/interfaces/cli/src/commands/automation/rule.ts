@@ -71,7 +71,6 @@ function addKind(add: Command, kind: RuleKind, description: string): void {
     .option("--replace", "replace the rule with this name")
     .option("--dry-run", "show the resulting migrations and conflicting rules only")
     .description(description);
-  if (fieldTexts[kind] !== undefined) command.alias(kind);
   if (kind === "on" || kind === "off") command.requiredOption("--host <hosts...>", "hosts");
   if (kind === "apart") command.option("--domains", "also use different fault domains, as defined in the inventory");
   command.action(async (name: string, vms: readonly string[], _: unknown, self: Command) => {

@@ -73,8 +73,7 @@ async function exit(client: Client, name: string, isReturning: boolean): Promise
   const signal = requestTimeout(isReturning ? "long" : "usual");
   const answer = await client.call("maintenance.change", input, { signal, idempotencyKey: randomUUID() });
   if (answer.action !== "exit") throw new TypeError("the controller returned an unexpected answer");
-  // Controllers of earlier versions know neither the option nor this field.
-  if (typeof answer.notReturned === "string")
+  if (answer.notReturned !== null)
     throw new TrunklineError("batch.refused", `${name} accepts VMs again, but none returns: ${answer.notReturned}`);
   return answer.batch;
 }

@@ -60,7 +60,7 @@ interface FixOptions extends CheckOptions {
 const fileOption = ["--file <document>", "use this fabric document"] as const;
 
 export function addFabricCommands(program: Command): void {
-  const fabric = program.command("fabric").alias("network").description("the network: paths, problems, load");
+  const fabric = program.command("network").alias("fabric").description("the network: paths, problems, load");
   fabric
     .command("show")
     .option(...fileOption)

@@ -73,7 +73,6 @@ export function addMoveCommands(program: Command): void {
     });
   move
     .command("prioritise")
-    .alias("prioritize")
     .argument("<migration>", "ID of a queued migration")
     .argument("<priority>", "-100 to 100; higher values start first (default: 0)")
     .description("change the priority of a queued migration")
@@ -105,16 +104,10 @@ type Query = { readonly limit: number; readonly idPrefix?: string; readonly isOv
 async function listAll(client: Client, query: Query): Promise<readonly AnyMove[]> {
   const [moves, diskMoves] = await Promise.all([
     client.call("moves.list", { query }, { signal: requestTimeout() }),
-    client.call("disk-moves.list", { query }, { signal: requestTimeout() }).catch(noDiskMoves),
+    client.call("disk-moves.list", { query }, { signal: requestTimeout() }),
   ]);
   const all: readonly AnyMove[] = [...moves.items, ...diskMoves.items];
   return all.toSorted((one, other) => (one.createdAt < other.createdAt ? 1 : -1)).slice(0, query.limit);
-}
-
-/** Controllers of earlier versions move no disks. @throws every other error. */
-function noDiskMoves(error: unknown): { readonly items: readonly [] } {
-  if (error instanceof TrunklineError && error.code === "request.unknown-path") return { items: [] };
-  throw error;
 }
 
 async function list(options: ListOptions): Promise<void> {
