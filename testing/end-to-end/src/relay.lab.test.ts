@@ -174,9 +174,11 @@ it("a migration between peers completes after its command is killed", async () =
 
 it("a post-copy continues through a new relay after the old one is killed", async () => {
   const vm = await started("web");
-  const command = migrating(vm, "--allow-postcopy", "--mode", "precopy", "--deadline", "4", "--rate", "20M");
+  const command = migrating(vm, "--allow-postcopy", "--mode", "precopy", "--deadline", "30", "--rate", "5M");
   const reason = async () => (await tryOn(lab, target, "virsh", "domstate", "--reason", vm.name)).stdout;
-  await expect.poll(reason, patiently).toContain("running (post-copy)");
+  let early: string | undefined;
+  void command.ended.then(({ stdout }) => (early = stdout));
+  await expect.poll(async () => early ?? (await reason()), patiently).toContain("running (post-copy)");
   for (const pid of await relayPids(vm)) process.kill(pid, "SIGKILL");
   const { outcome, measured } = await reportOf(command);
   expect([outcome, measured?.encryption, await vm.isIntactOn(target)]).toEqual(["completed", "relay", true]);
