@@ -8,6 +8,30 @@ groups:
         for: 2m
         annotations:
           summary: The controller does not answer. Running migrations continue. The next start checks their results.
+      - alert: TrunklineCriticalProblem
+        expr: trunkline_problems{severity="critical",acknowledged="false"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A VM is out of service, or may be: {{ $labels.kind }} {{ $labels.vm }} {{ $labels.host }}. For the fix: trunkline status"
+      - alert: TrunklineProblem
+        expr: trunkline_problems{severity="warning",acknowledged="false",kind!="network-missing"} > 0
+        for: 15m
+        annotations:
+          summary: "A warning has lasted for 15 minutes: {{ $labels.kind }} {{ $labels.vm }} {{ $labels.host }}. For the fix: trunkline status"
+      - alert: TrunklineNetworkMissing
+        expr: trunkline_network_state{state="missing"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.network }} does not reach {{ $labels.host }}, so its VMs cannot run there. For the port: trunkline network check"
+      - alert: TrunklineNotChecked
+        expr: trunkline_verdict{state="not-checked",subject!="updates"} == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The state of {{ $labels.subject }} is unknown, so a problem may raise no alert. For the reason: trunkline status"
       - alert: TrunklineHostSilent
         expr: trunkline_hosts{reach="unreachable"} > 0
         for: 2m

@@ -561,6 +561,7 @@ function watchedStore(
       },
       listMoves: async (limit) => await process.whileAlive(journal.listMoves(limit)),
       pageMoves: async (page) => await process.whileAlive(journal.pageMoves(page)),
+      summaries: async () => await process.whileAlive(journal.summaries()),
       findMove: async (id) => await process.whileAlive(journal.findMove(id)),
       transitions: async (id) => await process.whileAlive(journal.transitions(id)),
       unreported: async () => await process.whileAlive(journal.unreported()),

@@ -28,6 +28,15 @@ export interface Fabric {
   readonly clusters: readonly Cluster[];
   /** `withTraffic` turns the measurements into flows, gateways and links. Documents do not contain them. */
   readonly measured?: Measurements;
+  /** Only in the live network. A document names all VMs as endpoints. */
+  readonly reserved?: ReservedVlans;
+}
+
+/** The VLANs that VMs will need at their next start, which no running VM shows. */
+export interface ReservedVlans {
+  readonly vlans: readonly number[];
+  /** Why a VM may need further VLANs. Absent: the list is complete. */
+  readonly doubt?: string | undefined;
 }
 
 export interface Measurements {

@@ -93,6 +93,8 @@ export interface Journal {
   addEffect(id: MoveId, effect: LinkEffect): Promise<void>;
   listMoves(limit: number): Promise<readonly JournalMove[]>;
   pageMoves(page: MovePage): Promise<readonly JournalMove[]>;
+  /** The last 1,000 finished migrations, newest first. Loops use this, because it reads only what has changed. */
+  summaries(): Promise<readonly MoveSummary[]>;
   findMove(id: MoveId): Promise<JournalMove | undefined>;
   transitions(id: MoveId): Promise<readonly Transition[]>;
   unfinished(): Promise<readonly JournalMove[]>;
@@ -123,6 +125,18 @@ export interface JournalMove {
   readonly changedAt: string;
   readonly report: MoveReport | null;
 }
+
+export interface MoveSummary {
+  readonly request: Pick<MoveRequest, "id" | "vm" | "vmName" | "source" | "target" | "isTrial"> & {
+    readonly asked: Pick<MoveRequest["asked"], "origin">;
+  };
+  readonly changedAt: string;
+  readonly report: Pick<MoveReport, "moveId" | "vm" | "source" | "target" | "outcome" | "reached" | "failure"> | null;
+  /** The links that carried the migration, or whose load it changed. */
+  readonly links?: readonly string[];
+}
+
+export type DiskMoveSummary = Pick<JournalDiskMove, "request" | "state" | "changedAt">;
 
 export interface Transition {
   readonly sequence: number;
@@ -247,6 +261,8 @@ export interface Definitions {
 export interface DiskRecords {
   /** Adds a disk move, or replaces its record, together with an event. Each state is stored before its effects run. */
   putMove(move: JournalDiskMove): Promise<void>;
+  /** The last 1,000 disk moves, newest first. Loops use this, because it reads only what has changed. */
+  summaries(): Promise<readonly DiskMoveSummary[]>;
   findMove(id: MoveId): Promise<JournalDiskMove | undefined>;
   /** Newest first. @throws move.unknown for an unknown `after`. */
   pageMoves(page: MovePage): Promise<readonly JournalDiskMove[]>;

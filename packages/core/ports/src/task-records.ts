@@ -37,4 +37,9 @@ export interface TaskRecords {
    * Uses many short transactions. @returns the number of deleted tasks.
    */
   prune(endedBefore: string, isNeeded: (task: ExpiredTask) => boolean, signal: AbortSignal): Promise<number>;
+  /**
+   * Reduces migrations that ended before a time to their summary. Skips those that an earlier version has stored.
+   * @returns their number.
+   */
+  pruneDetails: TaskRecords["prune"];
 }

@@ -7,7 +7,7 @@ import { limits } from "./limits.ts";
 import { moveIdText, plainText, timestamp } from "./names.ts";
 import { pageOf, pageQuery, time } from "./paging.ts";
 
-const taskSchema = record("Task", {
+export const taskSchema = record("Task", {
   id: z.string().describe("Identifies the task while it runs and after its end."),
   kind: z.enum(["task", "event"]).describe("`task`: a user or an automation requested it. `event`: it was observed."),
   title: z.string().describe("What was done or happened, such as `Migrate`."),

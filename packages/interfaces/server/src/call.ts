@@ -64,7 +64,9 @@ export interface About {
 
 export interface HandlerContext {
   readonly plane: ControlPlane;
-  readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads">;
+  readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads"> & {
+    readonly journal: Pick<Store["journal"], "summaries" | "findMove">;
+  };
   readonly clock: Clock;
   readonly random: Random;
   readonly limits: HttpLimits;

@@ -26,6 +26,7 @@ const ofOthers = new Set<OperationId>(["ssh.test", "power-controls.certificate",
 const queries: Partial<Record<OperationId, string>> = {
   "search.find": "text=h2",
   "fabric.history": "port=h2/up0",
+  "fabric.curves": "task=move:none",
   "accounts.begin-login": "returnTo=/",
 };
 

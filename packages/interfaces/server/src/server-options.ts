@@ -1,6 +1,6 @@
 /** Options of the dispatcher and of the web server. */
 import type { ControlPlane, AnsweredRequest } from "@trunkline/controller";
-import type { Store, Clock, Random, CredentialRecord } from "@trunkline/ports";
+import type { Clock, Random, CredentialRecord } from "@trunkline/ports";
 import type { FastifyBaseLogger } from "fastify";
 import type { HttpLimits } from "./limits.ts";
 import type { HandlerContext, Readiness } from "./call.ts";
@@ -11,7 +11,7 @@ import type { KeyOf } from "./leader/caller-signature.ts";
 
 export interface DispatcherOptions {
   readonly plane: ControlPlane;
-  readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads">;
+  readonly store: HandlerContext["store"];
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Pick<FastifyBaseLogger, "warn" | "error">;

@@ -395,6 +395,12 @@ export const configSchema = z
       .prefault({})
       .describe("Bounds of the HTTP interface."),
     login: loginConfig,
+    metrics: z
+      .strictObject({
+        vms: z.boolean().default(true).describe("Export seven series for each running VM, and name VMs in problems."),
+      })
+      .prefault({})
+      .describe("The metrics for Prometheus."),
     retention: z
       .strictObject({
         answersHours: whole(1, 720, 24, "Hours to keep answers to idempotency keys."),
@@ -404,6 +410,12 @@ export const configSchema = z
           36_500,
           0,
           "Minimum days to keep finished tasks, such as migrations with their reports; 0: for ever.",
+        ),
+        detailDays: whole(
+          0,
+          36_500,
+          30,
+          "Minimum days to keep the details of a migration, such as its passed checks and charts; 0: for ever.",
         ),
         auditDays: whole(0, 36_500, 0, "Days to keep the audit log; 0: for ever."),
       })

@@ -11,7 +11,7 @@ import type { Failover } from "./failover/failover.ts";
 import type { ClusterView } from "./hosts/cluster-view.ts";
 import type { Collector } from "./hosts/collector.ts";
 import { attachHosts, inTime } from "./hosts/first-survey.ts";
-import { recordLoads } from "./hosts/record-loads.ts";
+import { recordLoads, storeOpenSlot } from "./hosts/record-loads.ts";
 import type { LoadRecord } from "./hosts/load-record.ts";
 import type { HostController } from "./hosts/host-controller.ts";
 import type { ManagedClusters } from "./managers/managed-clusters.ts";
@@ -258,6 +258,7 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       name: "load history",
       startsIn: "service",
       start: (stopped) => void recordLoads({ clock: world.clock, history: store.loads, cluster, loads, log }, stopped),
+      stop: async () => await storeOpenSlot({ clock: world.clock, history: store.loads, loads }),
     },
     {
       name: "problems and alarms",

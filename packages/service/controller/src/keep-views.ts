@@ -64,7 +64,6 @@ export function keepViews(parts: ViewParts): void {
   });
   parts.moveEvents.progress.listen(({ move, progress }) => {
     const request = unfinished.running.get(move)?.request;
-    const sample = { atMs: Date.parse(world.clock.timestamp()), bytes: sentBytes(progress) };
-    if (request !== undefined) network.migrations.note(request, sample, progress.elapsedMs);
+    if (request !== undefined) network.noteProgress(request, sentBytes(progress), progress.elapsedMs);
   });
 }

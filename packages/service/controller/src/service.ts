@@ -128,7 +128,7 @@ export class Service implements ControlPlane {
   readonly failover: Failover;
   readonly updates: UpdateController;
   readonly fabric: FabricAccess;
-  readonly network: Pick<NetworkLoop, "readAgain">;
+  readonly network: Pick<NetworkLoop, "readAgain" | "migrations">;
   readonly readiness: ReadinessLoop;
   readonly traffic: TrafficLoop;
   readonly storage: StorageController;
@@ -143,7 +143,7 @@ export class Service implements ControlPlane {
   readonly problems: Problems;
   readonly drills: Drills;
   readonly storeErrors: StoreErrors;
-  readonly loads = new LoadRecord();
+  readonly loads: LoadRecord;
   readonly #parts: Parts;
   readonly #role: ProcessRole;
   readonly #lifecycle: Lifecycle;
@@ -176,6 +176,7 @@ export class Service implements ControlPlane {
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
     const network = (this.network = new NetworkLoop(world, store));
+    this.loads = new LoadRecord((vm) => world.knowledge.diskLatenciesMs.get(vm), network.record);
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
       clock: world.clock,
@@ -335,6 +336,7 @@ export class Service implements ControlPlane {
         cutOffVms.note(report, request);
         if (report.reached === false) this.readiness.testAgain(request.target);
         effects.note(report);
+        network.noteEnd(report);
         options.onReport?.(report);
       },
     });
@@ -604,7 +606,17 @@ export class Service implements ControlPlane {
     this.pools = new PoolController({ intents, cluster, moveEvents, snapshot: ownHosts, enforcer });
     this.power = power;
     this.failover = failover;
-    this.fabric = new FabricAccess({ world, cluster, log });
+    this.fabric = new FabricAccess({
+      world,
+      cluster,
+      log,
+      readStored: async () => {
+        // Only a controller keeps the stored definitions current.
+        if (!outlivesProcess) return () => undefined;
+        await storedVms.read();
+        return (vm) => (definitions.hasUnreadChange(vm) ? undefined : storedVms.all.get(vm.id)?.description);
+      },
+    });
     this.readiness = new ReadinessLoop({
       world,
       store,
@@ -687,7 +699,7 @@ export class Service implements ControlPlane {
       overload: collector.ownDelay.overload,
       timeline: timelineOf(clock),
     });
-    const list = new AlarmList(this, alarmLoads, ownProblems);
+    const list = new AlarmList(this, store, alarmLoads, ownProblems);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);
     const alarms = new AlarmWatch({

@@ -30,7 +30,12 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     problems: { list: async () => ({ items: [] }) },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
     traffic: { status: () => ({ isOn: false, hosts: [], gateways: [] }), ofVm: refuse },
-    loads: { ofLink: () => [], of: () => [], vms: { of: () => [] } },
+    loads: {
+      links: { pointsOf: () => [], curvesOf: () => undefined },
+      averages: { openSlotOf: () => undefined },
+      of: () => [],
+      vms: { of: () => [] },
+    },
     moves: {
       targets: refuse,
       request: refuse,
@@ -124,6 +129,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       read: refuse,
       readWithHosts: refuse,
       current: refuse,
+      reserved: refuse,
       health: refuse,
       observe: refuse,
       switches: refuse,

@@ -1,6 +1,6 @@
 /** One cluster with one policy. Prepares the policy's input like the controller's balance loop. */
 import { readConfig } from "@trunkline/config";
-import { LoadAverages, LoadForecast } from "@trunkline/controller";
+import { LoadForecast, LoadRecord } from "@trunkline/controller";
 import type { LoadHistory as StoredLoads } from "@trunkline/ports";
 import { LoadHistory } from "@trunkline/scheduler";
 import { policyInput } from "./our-policy.ts";
@@ -15,14 +15,16 @@ export class PolicyRun {
   plans = 0;
   cpuMs = 0;
   readonly #history: LoadHistory;
-  readonly #past: { readonly averages: LoadAverages; readonly forecast: LoadForecast } | undefined;
+  readonly #past:
+    | { readonly record: LoadRecord; readonly loads: StoredLoads; readonly forecast: LoadForecast }
+    | undefined;
 
   /** @param loads where the run stores its loads. Absent: the policy gets no forecast. */
   constructor(world: DayWorld, policy: Policy | undefined, loads?: StoredLoads) {
     this.world = world;
     this.policy = policy;
     this.#history = policy?.reads === "demand" ? LoadHistory.forBalance(watchMs) : new LoadHistory(watchMs);
-    this.#past = loads && { averages: new LoadAverages(loads, fail), forecast: new LoadForecast(loads, fail) };
+    this.#past = loads && { record: new LoadRecord(), loads, forecast: new LoadForecast(loads, fail) };
   }
 
   async pass(demand: Float64Array, minute: number): Promise<void> {
@@ -31,7 +33,8 @@ export class PolicyRun {
     if (policy === undefined) return;
     const observed = world.observed(policy.reads);
     this.#history.add(observed);
-    await this.#past?.averages.add(observed);
+    const slot = await this.#past?.record.averages.add(observed, observed.takenAt);
+    if (slot !== undefined) await this.#past?.loads.add(slot.startMs, slot.loads);
     if (world.isMoving || minute % policy.everyMinutes !== 0) return;
     const input = policyInput(observed, this.#history, world);
     const { snapshot } = (await this.#past?.forecast.expected(input.snapshot, forecastMs)) ?? input;

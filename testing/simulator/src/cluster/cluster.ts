@@ -8,7 +8,7 @@ import type { Clock, World } from "@trunkline/ports";
 import { SeededRandom } from "../clock/seeded-random.ts";
 import { timersOn } from "../clock/timers.ts";
 import { LayerTwo } from "../network/layer-two.ts";
-import type { Link } from "../network/layer-two.ts";
+import type { Backup, Link } from "../network/layer-two.ts";
 import { Wire } from "../network/wire.ts";
 import type { FaultHooks } from "../process/faults.ts";
 import { removeVolume } from "../process/disk-operations.ts";
@@ -338,6 +338,10 @@ export class SimulatedCluster {
   resumeVm(vm: string, host: string): void {
     const copy = this.#copy(host, vm);
     if (copy?.power === "paused") this.host(host).run(copy, "unpaused");
+  }
+
+  startBackup(host: string, rateBps: number): Backup {
+    return this.#shared.network.startBackup(host, rateBps);
   }
 
   setCpuDemand(vm: string, threads: number): void {

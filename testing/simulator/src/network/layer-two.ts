@@ -37,6 +37,13 @@ interface End {
   readonly wire: number;
 }
 
+export interface Backup extends Disposable {
+  /** The counter of the uplink, divided by the kind of traffic. */
+  sentBytes(): Readonly<Record<"backup" | "vms" | "migrations", number>>;
+}
+
+const endlessBytes = 2 ** 46;
+
 export class LayerTwo {
   readonly devices = new Map<string, Device>();
   readonly links: Link[] = [];
@@ -100,6 +107,20 @@ export class LayerTwo {
       [ends, ends.toReversed()].flatMap(([from = "", to = ""]) => this.path(from, to, undefined)?.wires ?? []);
     for (const wire of wires) this.#wire.addSteady(wire, bps - (known?.bps ?? 0));
     this.#traffic.set(host, { wires, bps });
+  }
+
+  /** Starts a backup over the first uplink of a host. It competes with migrations as one more TCP connection. */
+  startBackup(host: string, rateBps: number): Backup {
+    const [wire, uplink] = [this.#wire, this.#paths.get(host)?.[0]];
+    assert(uplink !== undefined, `${host} has an uplink`);
+    const stream = wire.send([uplink.from.wire], rateBps, endlessBytes, () => undefined);
+    return {
+      sentBytes: () => {
+        const [backup, vms] = [stream.bytes - wire.leftOf(stream), wire.steadyBytes(uplink.from.wire)];
+        return { backup, vms, migrations: wire.carriedBytes(uplink.from.wire) - backup - vms };
+      },
+      [Symbol.dispose]: () => wire.stop(stream),
+    };
   }
 
   carriedBytes(device: string): readonly { readonly port: string; readonly received: number; readonly sent: number }[] {

@@ -28,16 +28,16 @@ export class Wire {
 
   carriedBytes(link: number): number {
     this.#settle();
-    return Math.round((this.#carriedBytes[link] ?? 0) + this.#steadyBytes(link));
+    return Math.round((this.#carriedBytes[link] ?? 0) + this.steadyBytes(link));
   }
 
   /** Changes the steady traffic of the link by this rate, which may be negative. */
   addSteady(link: number, bps: number): void {
-    const bytes = this.#steadyBytes(link);
+    const bytes = this.steadyBytes(link);
     this.#steady.set(link, { bps: (this.#steady.get(link)?.bps ?? 0) + bps, bytes, sinceMs: this.#timers.nowMs() });
   }
 
-  #steadyBytes(link: number): number {
+  steadyBytes(link: number): number {
     const { bps, bytes, sinceMs } = this.#steady.get(link) ?? { bps: 0, bytes: 0, sinceMs: 0 };
     return bytes + (bps / bitsPerByte / 1000) * (this.#timers.nowMs() - sinceMs);
   }

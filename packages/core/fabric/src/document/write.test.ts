@@ -146,7 +146,7 @@ const vm: Complete<Endpoint> = {
   ],
 };
 
-const others: Complete<Omit<Fabric, "devices" | "endpoints">> = {
+const others: Complete<Omit<Fabric, "devices" | "endpoints" | "reserved">> = {
   sites: [{ name: "dc1" }, { name: "dc2" }],
   segments: [
     {

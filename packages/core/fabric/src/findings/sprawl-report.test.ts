@@ -45,3 +45,32 @@ test("an interrupted VLAN stays on the trunks that it needs after its repair", (
   const interrupted = { ...spec, ports: { ...spec.ports, "b/peer": "trunk 20" }, devices: complete };
   expect(reportOf(interrupted, "a", "peer")).toMatchObject({ inUse: [10], proposal: { vlans: [20] } });
 });
+
+test("names the VLANs as ranges, and says why their removal is not proven", () => {
+  const open = { ...spec, ports: { ...spec.ports, "a/peer": "trunk all" } };
+  expect(reportOf(open, "a", "peer")).toMatchObject({
+    keptVlans: "10",
+    unusedVlans: "1-9,11-4094",
+    doubt: expect.stringContaining("complete"),
+  });
+});
+
+test("the VLANs of stopped VMs stay on every trunk, and a VM with unknown VLANs prevents every proposal", () => {
+  const fabric = buildFabric({ ...spec, devices: complete });
+  const portsWith = (reserved: NonNullable<typeof fabric.reserved>) =>
+    sprawlReport(indexFabric({ ...fabric, reserved })).ports;
+  expect(portsWith({ vlans: [] }).filter(({ proposal }) => proposal !== undefined)).toHaveLength(6);
+  expect(new Set(portsWith({ vlans: [20] }).map(({ keptVlans }) => keptVlans))).toEqual(new Set(["10,20"]));
+  for (const port of portsWith({ vlans: [], doubt: "vm3 is unread" })) {
+    expect(port).toMatchObject({ unusedVlans: "20", certainty: "unknown", doubt: "vm3 is unread" });
+    expect(port).not.toHaveProperty("proposal");
+  }
+});
+
+test("the VLAN of a host's storage port stays, although no segment describes it", () => {
+  const ports = { ...spec.ports, "h1/storage": "access 20" };
+  expect(reportOf({ ...spec, segments: { web: 10 }, ports, devices: complete }, "a", "peer")).toMatchObject({
+    keptVlans: "10,20",
+    removable: 0,
+  });
+});

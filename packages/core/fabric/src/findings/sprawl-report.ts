@@ -2,7 +2,7 @@
  * Finds VLANs that trunks carry unnecessarily. Each VLAN on a trunk costs flooded frames and, with a spanning tree per
  * VLAN, an instance on the port. It also extends the reach of loops. A VLAN is in use on a trunk if members of its
  * segment need the link for their connection or redundancy. It is needed by policy if the link leads to a host where a
- * VM of the cluster may move. Learned addresses also prove a use. All other VLANs have no known use. A change is proposed only
+ * VM of the cluster may move, or if a VM needs it at its next start. Learned addresses also prove a use. All other VLANs have no known use. A change is proposed only
  * if all devices behind the port are described completely. Nothing is removed from peer links.
  */
 import { remembered } from "@trunkline/model";
@@ -11,7 +11,8 @@ import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, Port } from "../fabric.ts";
 import type { ConfigChange } from "../config-change.ts";
-import { memberDevices, segmentMembers } from "../layer-two/members.ts";
+import { listed as vlansListed, rangeText } from "../fix/vlan-sets.ts";
+import { memberDevices, segmentMembers, vlansWithoutSegment } from "../layer-two/members.ts";
 import { areJoined } from "../layer-two/segment-parts.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { endName } from "../ports.ts";
@@ -39,6 +40,12 @@ export interface SprawlPort {
   readonly neededByPolicy: readonly number[];
   /** Number of VLANs without a known use. */
   readonly removable: number;
+  /** These VLANs as ranges, such as `40,100-199`. */
+  readonly unusedVlans: string;
+  /** The VLANs that stay, as ranges. */
+  readonly keptVlans: string;
+  /** Why the removal is not proven to be harmless. Absent: it is, or nothing is removable. */
+  readonly doubt?: string;
   /** "unknown" if a machine that is not described may need these VLANs. */
   readonly certainty: "yes" | "unknown";
   /** Undefined if nothing is removable, or if the removal is not proven to be harmless. */
@@ -103,6 +110,10 @@ function findNeeds(index: FabricIndex): Needs {
     for (const { links } of neededEdges(carryGraph(index, name), new Set([...present, ...landing])))
       mark(policy, links, name);
   }
+  // The paths of these VLANs are unknown, so they stay on every trunk.
+  const everywhere = [...vlansWithoutSegment(index), ...(index.fabric.reserved?.vlans ?? [])];
+  for (const end of everywhere.length === 0 ? [] : index.fabric.links.flatMap(({ a, b }) => [a, b]))
+    for (const vlan of everywhere) remembered(policy, endName(end), () => new Set()).add(vlan);
   keepOnPeerLinks(index, use, policy);
   return { use, policy };
 }
@@ -134,9 +145,12 @@ function markObserved(index: FabricIndex, use: Map<string, Set<number>>): void {
   }
 }
 
-/** Hosts that Trunkline reads itself. Unless a cluster says otherwise, VMs may move between all of them. */
+/**
+ * Hosts that Trunkline reads itself. Unless a cluster says otherwise, VMs may move between all of them. In the live
+ * network they may in any case, because failover does not follow the clusters of a document.
+ */
 function hostsWithoutCluster({ fabric }: FabricIndex): ReadonlySet<string> {
-  const clustered = new Set(fabric.clusters.flatMap(({ hosts }) => hosts));
+  const clustered = new Set(fabric.reserved === undefined ? fabric.clusters.flatMap(({ hosts }) => hosts) : []);
   const isRead = ({ ports }: Device): boolean => ports.some(({ knowledge }) => knowledge === "observed");
   const hosts = fabric.devices.filter((device) => device.kind === "host" && isRead(device));
   return new Set(hosts.map(({ name }) => name).filter((name) => !clustered.has(name)));
@@ -190,7 +204,11 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
   const counted = (carried: Iterable<number>): number => [...carried].filter((vlan) => defined.has(vlan)).length;
   const isCounted = device.spanningTree?.mode === "rpvst";
   const proposal = proposalFor(end, vlans, gone, kept);
-  const isProven = removable > 0 && hasCompleteSide(index, end) && objectionsTo(index, [proposal]).length === 0;
+  const doubt =
+    removable === 0 ? undefined : hasCompleteSide(index, end) ? objectionsTo(index, [proposal])[0]?.why : incomplete;
+  const isProven = removable > 0 && doubt === undefined;
+  const all = carried === undefined ? vlansListed("all") : sorted(carried);
+  const isUnused = (vlan: number): boolean => removable > 0 && !kept.has(vlan);
   return [
     {
       end,
@@ -198,6 +216,9 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
       inUse,
       neededByPolicy: byPolicy,
       removable,
+      unusedVlans: rangeText(all.filter(isUnused)),
+      keptVlans: rangeText(all.filter((vlan) => !isUnused(vlan))),
+      ...(doubt !== undefined && { doubt }),
       certainty: isProven || removable === 0 ? "yes" : "unknown",
       ...(isProven ? { proposal } : {}),
       instancesBefore: isCounted ? counted(listed ?? defined) : 0,
@@ -224,6 +245,8 @@ function proposalFor(
   const vlans: PortVlans = { ...before, trunks: sorted(kept).filter((vlan) => vlan !== before.native) };
   return { kind: "set-vlans", port: end, vlans, before };
 }
+
+const incomplete = "a silent or undescribed machine may need them; mark the devices as complete in a fabric document";
 
 /** VLANs 1 to 4094 (IEEE 802.1Q-2018, 9.6). */
 const allVlans = 4094;

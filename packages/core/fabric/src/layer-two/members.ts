@@ -29,6 +29,24 @@ export function memberDevices(index: FabricIndex, segment: string): ReadonlySet<
   return new Set([...endpoints.keys(), ...infrastructure, ...plugged]);
 }
 
+const unnamed = memoTable<ReadonlySet<number>>("VLANs in use without a segment");
+
+/**
+ * VLANs that an access port or a host uses, such as those of management and storage, but that no segment describes.
+ * No path is calculated for them, so every trunk may be on one.
+ */
+export function vlansWithoutSegment(index: FabricIndex): ReadonlySet<number> {
+  return index.remember(unnamed, "", () => {
+    const vlans = index.fabric.devices.flatMap(({ name, ports, networks = [] }) =>
+      [
+        ...ports.flatMap(({ vlans: own }) => (own.kind === "access" ? own.tag : [])),
+        ...networks.map(({ vlan }) => vlan),
+      ].filter((vlan) => index.segmentsOfVlan(vlan, name).length === 0),
+    );
+    return new Set(vlans);
+  });
+}
+
 interface Collected {
   readonly endpoints: Map<string, number>;
   readonly infrastructure: Set<string>;

@@ -9,7 +9,10 @@ import type { FabricIndex, Placement } from "../fabric-index.ts";
 export interface OneDirection {
   readonly bps: number | null;
   readonly ratio: number | null;
-  readonly hasMigration?: true;
+  /** The part of `bps` that running migrations send. Absent: none uses the link. */
+  readonly migrationsBps?: number;
+  /** The migrations send more than the link's budget allows. */
+  readonly isOverBudget?: true;
 }
 
 export interface LinkOnMap {
@@ -44,6 +47,15 @@ export const streamsOf = (moves: readonly RunningMove[]): readonly Stream[] =>
     progress?.rateBps === undefined ? [] : [{ source, target, rateBps: progress.rateBps }],
   );
 
+/** A copy exceeds its limit for moments, because QEMU sends in bursts. */
+const budgetTolerance = 1.25;
+
+/** The share of the capacity that counts as a problem. Migrations within their budget give way to other traffic. */
+export function troublingRatio({ bps, ratio, migrationsBps = 0, isOverBudget }: OneDirection): number | null {
+  if (bps === null || ratio === null || bps === 0 || isOverBudget === true) return ratio;
+  return (ratio * (bps - migrationsBps)) / bps;
+}
+
 export function linksOnMap(
   index: FabricIndex,
   { placement = new Map(), streams = [] }: Partial<NetworkNow> = {},
@@ -69,7 +81,8 @@ export function linksOnMap(
       return {
         bps,
         ratio: bps === null || capacityBps === undefined ? null : bps / capacityBps,
-        ...(moves !== undefined && { hasMigration: true }),
+        ...(moves !== undefined && { migrationsBps: (bps ?? 0) - (others ?? 0) }),
+        ...((moves ?? 0) > budgetTolerance * (link.moveBudget?.rateBps ?? Infinity) && { isOverBudget: true }),
       };
     };
     return {
@@ -82,16 +95,6 @@ export function linksOnMap(
       bToA: oneWay(link.b.device),
     };
   });
-}
-
-/** Returns which share of a migration's data crosses a link from one of its ends. */
-export function memoryShares(
-  index: FabricIndex,
-  { source, target }: Pick<Stream, "source" | "target">,
-): (link: string, from: string) => number {
-  const crossings = possibleCrossings(memoryPath(index, source, target));
-  const shares = new Map(crossings.map(({ link, from, share }) => [keyOf(link, from), share]));
-  return (link, from) => shares.get(keyOf(link, from)) ?? 0;
 }
 
 export interface BusyLink {
@@ -110,14 +113,11 @@ const busyRatio = 0.75;
 export const busyLinks = (links: Iterable<LinkOnMap>): readonly BusyLink[] =>
   [...links]
     .flatMap(({ id: link, a, b, aToB, bToA }) => {
-      const {
-        ratio,
-        bps,
-        from,
-        to,
-        hasMigration = false,
-      } = (aToB.ratio ?? 0) >= (bToA.ratio ?? 0) ? { ...aToB, from: a, to: b } : { ...bToA, from: b, to: a };
-      return ratio === null || bps === null || ratio < busyRatio ? [] : [{ link, from, to, bps, ratio, hasMigration }];
+      const isFromA = (troublingRatio(aToB) ?? 0) >= (troublingRatio(bToA) ?? 0);
+      const [direction, from, to] = isFromA ? ([aToB, a, b] as const) : ([bToA, b, a] as const);
+      const { ratio, bps, migrationsBps } = direction;
+      if (ratio === null || bps === null || (troublingRatio(direction) ?? 0) < busyRatio) return [];
+      return [{ link, from, to, bps, ratio, hasMigration: migrationsBps !== undefined }];
     })
     .toSorted((one, other) => other.ratio - one.ratio);
 

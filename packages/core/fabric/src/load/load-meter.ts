@@ -1,4 +1,5 @@
 /** Records the load of each direction over time: its peak, and the time above a threshold. */
+import type { LinkPoint } from "@trunkline/model";
 import type { Known } from "../traffic-path.ts";
 import { loadAt } from "./flow-loads.ts";
 import type { LoadSums } from "./flow-loads.ts";
@@ -19,10 +20,14 @@ export interface LinkOverTime {
   readonly peakUtilisation: Known<number>;
   readonly aboveThresholdMs: Known<number>;
   readonly doubts: readonly string[];
+  /** Only on request. */
+  readonly points?: readonly LinkPoint[];
 }
 
 interface Reading {
   bps: number;
+  movesBps: number;
+  readonly points: LinkPoint[];
   peakBps: number;
   peakAtMs: number;
   aboveMs: number;
@@ -35,9 +40,11 @@ export class LoadMeter {
   readonly #baseBps: Float64Array;
   readonly #threshold: number;
   readonly #readings = new Map<number, Reading>();
+  readonly #keepsPoints: boolean;
   #nowMs = 0;
 
-  constructor(table: LinkTable, baseBps: Float64Array, threshold: number) {
+  constructor(table: LinkTable, baseBps: Float64Array, threshold: number, keepsPoints = false) {
+    this.#keepsPoints = keepsPoints;
     this.#table = table;
     this.#baseBps = baseBps.slice();
     this.#threshold = threshold;
@@ -55,7 +62,8 @@ export class LoadMeter {
   ): void {
     for (const at of [...movesBps.keys(), ...flows.touchedSinceLastCall()]) this.#reading(at);
     for (const [at, reading] of this.#readings) {
-      reading.bps = loadAt(flows, at) + (movesBps.get(at) ?? 0);
+      reading.movesBps = movesBps.get(at) ?? 0;
+      reading.bps = loadAt(flows, at) + reading.movesBps;
       if (reading.bps > reading.peakBps * (1 + rounding)) [reading.peakBps, reading.peakAtMs] = [reading.bps, nowMs];
       reading.isShown ||= movesBps.has(at) || tidy(reading.bps) !== tidy(this.#baseBps[at] ?? 0);
       for (const why of doubtful.get(at) ?? []) reading.doubts.add(why);
@@ -65,6 +73,7 @@ export class LoadMeter {
   passTo(nowMs: number): void {
     for (const [at, reading] of this.#readings)
       if (this.#isAbove(reading.bps, this.#table.directions[at]?.capacityBps)) reading.aboveMs += nowMs - this.#nowMs;
+    if (this.#keepsPoints) for (const reading of this.#readings.values()) extend(reading, nowMs);
     this.#nowMs = nowMs;
   }
 
@@ -88,6 +97,7 @@ export class LoadMeter {
           peakUtilisation: capacityBps === undefined ? unknown : { known: true, value: peakBps / capacityBps },
           aboveThresholdMs: capacityBps === undefined ? unknown : { known: true, value: reading.aboveMs },
           doubts: [...reading.doubts].toSorted(),
+          ...(this.#keepsPoints && { points: reading.points }),
         };
       });
   }
@@ -96,7 +106,17 @@ export class LoadMeter {
     const known = this.#readings.get(at);
     if (known !== undefined) return known;
     const bps = this.#baseBps[at] ?? 0;
-    const made = { bps, peakBps: bps, peakAtMs: 0, aboveMs: 0, isShown: false, doubts: new Set<string>() };
+    const made: Reading = {
+      bps,
+      movesBps: 0,
+      points: [],
+      peakBps: bps,
+      peakAtMs: 0,
+      aboveMs: 0,
+      isShown: false,
+      doubts: new Set(),
+    };
+    if (this.#keepsPoints) extend(made, this.#nowMs);
     this.#readings.set(at, made);
     return made;
   }
@@ -104,6 +124,16 @@ export class LoadMeter {
   #isAbove(bps: number, capacityBps: number | undefined): boolean {
     return capacityBps !== undefined && bps > this.#threshold * capacityBps * (1 + rounding);
   }
+}
+
+/** Continues the points up to a time with the present load. */
+function extend({ points, bps, movesBps }: Reading, untilMs: number): void {
+  const [last, toMs] = [points.at(-1), Math.round(untilMs)];
+  const rates = { otherBps: Math.round(bps - movesBps), migrationsBps: Math.round(movesBps) };
+  if (toMs <= (last?.toMs ?? 0)) return;
+  if (last?.otherBps === rates.otherBps && last.migrationsBps === rates.migrationsBps)
+    points[points.length - 1] = { ...last, toMs };
+  else points.push({ fromMs: last?.toMs ?? 0, toMs, ...rates });
 }
 
 const tidy = (bps: number): number => Math.round(bps * 1_000) / 1_000;

@@ -40,6 +40,8 @@ export interface TimelineRequest {
   /** Utilisation above which time is recorded. Default 0.8. */
   readonly threshold?: number;
   readonly seed?: number;
+  /** Returns the load of each link over time. */
+  readonly keepsPoints?: boolean;
   /** The rate that all moves together may have on a link, for example because of a policer. Default: no limit. */
   readonly limitBps?: (link: string, from: string) => number;
 }
@@ -118,7 +120,12 @@ class Simulation {
     this.#base = flowLoads(index, paths, request.flows, request.placement);
     this.#lasting = new LastingLoads(index, paths, request);
     this.#loads = new LoadSums(this.#table, this.#base);
-    this.#meter = new LoadMeter(this.#table, this.#loads.bps, request.threshold ?? defaultThreshold);
+    this.#meter = new LoadMeter(
+      this.#table,
+      this.#loads.bps,
+      request.threshold ?? defaultThreshold,
+      request.keepsPoints,
+    );
     this.#waiting = new Set(request.moves.keys());
   }
 

@@ -187,6 +187,10 @@ export const moveReportSchema = record("MoveReport", {
   evidence: z.array(checkSchema),
   failure: failureSchema.nullable(),
   outcome: outcome.describe("`completed`: the VM is on its target."),
+  isSummary: z
+    .literal(true)
+    .optional()
+    .describe("The details have expired: passed checks, other targets, paths of flows, curves and transitions."),
 });
 /** The report of a move, as `trunkline migrate --json` prints it. */
 export interface MoveReport extends RecordOf<typeof moveReportSchema> {}

@@ -179,6 +179,8 @@ export interface PowerPlan extends RecordOf<typeof plan> {}
 
 const energy = z.object({
   since: timestamp,
+  readAt: timestamp.optional().describe("Time of the last reading."),
+  gapMs: z.number().optional().describe("Time without readings, which the figures do not contain."),
   usedWh: z.number(),
   savedWh: z.number(),
   savedByDay: z

@@ -61,14 +61,37 @@ export const trafficStatusSchema = record("TrafficStatus", {
 });
 export interface TrafficStatus extends RecordOf<typeof trafficStatusSchema> {}
 
-export const plannedLinkSchema = z.object({
+const linkPoint = z.object({
+  fromMs: z.number().describe("Milliseconds since 1970. In a plan: since its start."),
+  toMs: z.number(),
+  otherBps: z.number().nullable().describe("All traffic except Trunkline's migrations. null: not measured."),
+  migrationsBps: z.number(),
+});
+/** The mean load of one direction of a link within some time. */
+export interface LinkPoint extends RecordOf<typeof linkPoint> {}
+
+const direction = {
   link: z.string(),
   from: z.string().describe("The device that sends."),
   to: z.string(),
   capacityBps: z.number().nullable(),
+};
+
+export const linkCurveSchema = record("LinkCurve", {
+  ...direction,
+  points: z.array(linkPoint).describe("Oldest first. A time without a point has no reading."),
+});
+export interface LinkCurve extends RecordOf<typeof linkCurveSchema> {}
+
+export const plannedLinkSchema = z.object({
+  ...direction,
   beforeBps: z.number().nullable().describe("null: the link is not measured, and no flows are described."),
   peakBps: z.number().describe("Highest load during the migrations. A lower bound if `beforeBps` is null."),
   afterBps: z.number().nullable().describe("null: it is unknown where the traffic of the VMs goes."),
+  points: z
+    .array(linkPoint)
+    .optional()
+    .describe("The predicted load over time. Only for the two busiest links of the migrations."),
 });
 export interface PlannedLink extends RecordOf<typeof plannedLinkSchema> {}
 
@@ -88,12 +111,36 @@ export interface LinkEffect extends RecordOf<typeof linkEffectSchema> {}
 
 const bitsPerSecond = z.number().nullable().describe("null: not measured.");
 
+const linkUse = z.object({
+  peakBps: z.number().nullable().describe("Highest reading. null: not measured, or stored without peaks."),
+  migrationsBps: z.number().describe("The part of the peak that Trunkline's migrations sent."),
+  migratedBytes: z.number(),
+});
+export interface LinkUse extends RecordOf<typeof linkUse> {}
+
+export const rankedLinkSchema = record("RankedLink", {
+  ...direction,
+  port: z.string().describe("The end that sends, such as `sw1/eth48`."),
+  ...linkUse.shape,
+  peakAt: timestamp.nullable().describe("Start of the reading or slot with the peak."),
+});
+export interface RankedLink extends RecordOf<typeof rankedLinkSchema> {}
+
 export const linkHistorySchema = record("LinkHistory", {
   link: z.string(),
   from: z.string().describe("The device that sends `forwardBps`."),
   to: z.string(),
   capacityBps: z.number().nullable(),
-  items: z.array(z.object({ at: timestamp, forwardBps: bitsPerSecond, reverseBps: bitsPerSecond })),
+  items: z.array(
+    z.object({
+      at: timestamp.describe("Start of the reading or slot."),
+      durationMs: z.number(),
+      forwardBps: bitsPerSecond,
+      reverseBps: bitsPerSecond,
+      forward: linkUse,
+      reverse: linkUse,
+    }),
+  ),
   migrations: z
     .array(z.object({ id: moveIdText, vm: z.string(), source: hostNameText, target: hostNameText, endedAt: timestamp }))
     .describe("Migrations that used the link or changed its load, oldest first."),

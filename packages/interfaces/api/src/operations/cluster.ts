@@ -23,7 +23,7 @@ import {
   newHostSchema,
   quarantineBody,
 } from "../hosts.ts";
-import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
+import { hostLoadsSchema, loadsQuery, vmHistoryQuery, vmHistorySchema, vmLoadsSchema } from "../loads.ts";
 import {
   maintenanceAnswer,
   maintenanceBody,
@@ -277,6 +277,17 @@ export const clusterOperations = operationsOf({
     query: loadsQuery,
     answers: { 200: vmLoadsSchema },
     errors: ["vm.unknown", "vm.ambiguous"],
+  },
+  "vms.history": {
+    method: "GET",
+    path: "/api/v1/vms/:id/history",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the load, the hosts and the tasks of a VM within a time range.",
+    params: vmParams,
+    query: vmHistoryQuery,
+    answers: { 200: vmHistorySchema },
+    errors: ["vm.unknown", "vm.ambiguous", "usage.invalid"],
   },
   "vms.traffic": {
     method: "GET",

@@ -3,7 +3,7 @@ import { fabricAnswer, fabricChangeAnswer, fabricChangeBody, observationAnswer, 
 import { unknownSwitchesAnswer } from "../switches.ts";
 import { operationsOf } from "../operation.ts";
 import { linkHistorySchema, trafficStatusSchema } from "@trunkline/model/records";
-import { linkHistoryQuery } from "../loads.ts";
+import { linkCurvesQuery, linkCurvesSchema, linkHistoryQuery, linkRankingSchema, loadsQuery } from "../loads.ts";
 import { freshQuery } from "../paging.ts";
 
 export const fabricOperations = operationsOf({
@@ -66,6 +66,26 @@ export const fabricOperations = operationsOf({
     query: linkHistoryQuery,
     answers: { 200: linkHistorySchema },
     errors: ["fabric.unknown"],
+  },
+  "fabric.ranking": {
+    method: "GET",
+    path: "/api/v1/fabric/link-ranking",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the peak and the migrated bytes of every link over the last hour, day, week or month.",
+    query: loadsQuery,
+    answers: { 200: linkRankingSchema },
+    errors: [],
+  },
+  "fabric.curves": {
+    method: "GET",
+    path: "/api/v1/fabric/link-curves",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the migrations and the other traffic on the links of a running or finished task.",
+    query: linkCurvesQuery,
+    answers: { 200: linkCurvesSchema },
+    errors: ["task.unknown"],
   },
   "fabric.change": {
     method: "POST",

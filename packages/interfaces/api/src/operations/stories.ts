@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { linkCurveSchema } from "@trunkline/model/records";
 import { operationsOf } from "../operation.ts";
 
 const storyList = z.object({
@@ -9,6 +10,10 @@ const storyList = z.object({
       state: z.enum(["ready", "playing", "done", "failed"]),
       activity: z.string().optional().describe("What the story waits for, and how fast the simulated time runs."),
       lines: z.array(z.string()).describe("What has happened so far."),
+      charts: z
+        .array(z.object({ title: z.string(), summary: z.string(), curve: linkCurveSchema }))
+        .optional()
+        .describe("The comparison with which the story ends."),
       page: z.object({ title: z.string(), path: z.string() }).describe("Web page that shows the subject."),
     }),
   ),

@@ -5,7 +5,6 @@ import { Service, defaultMoveOptions } from "@trunkline/controller";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { HostName, HostStandby, MoveReport, VmObservation } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
-import { loadsBetween } from "@trunkline/ports";
 import { SimulatedCluster, VirtualClock, storyCluster } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 
@@ -125,25 +124,6 @@ export class Stage {
       this.#virshCount -= 1;
       await transfer.close();
     }
-  }
-
-  /** Reads the counters of the host's uplink during `work`. */
-  async uplinkUse(host: string, work: Promise<unknown>): Promise<{ totalMs: number; overloadedMs: number }> {
-    const { a, rateBps = Infinity } = spec.links?.find((link) => link.a.device === host) ?? {};
-    const device = this.#outside.virtualSwitches().find(({ name }) => name === host);
-    const count = async () => ({ counters: (await device?.counters(this.signal)) ?? [], atMs: this.clock.nowMs() });
-    const use = { totalMs: 0, overloadedMs: 0 };
-    let before = await count();
-    await this.#repeatDuring("the migrations", work, async () => {
-      if (this.clock.nowMs() - before.atMs < limits.pollMs) return;
-      const now = await count();
-      const { sentBps = 0 } = loadsBetween(before, now).find(({ port }) => port === a?.port) ?? {};
-      if (this.migrations > 0) use.totalMs += now.atMs - before.atMs;
-      // The simulated counters also include what the link cannot carry.
-      if (sentBps > rateBps) use.overloadedMs += now.atMs - before.atMs;
-      before = now;
-    });
-    return use;
   }
 
   async migrate(vm: string, target: string): Promise<MoveReport> {

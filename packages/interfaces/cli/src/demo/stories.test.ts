@@ -3,7 +3,8 @@ import { runCaptured } from "../access/fake-controller.fixture.ts";
 
 const points: Readonly<Record<string, RegExp>> = {
   vlan: /has lost its network.*does not carry VLAN 40.*has migrated to barbara/,
-  uplink: /overloaded for \d\d(?:\.\d)? s.*With Trunkline.*(?:never overloaded|overloaded for \d+ ms)/,
+  uplink:
+    /Without Trunkline.*lost [3-9]\d %.*With Trunkline.*leaves\. With Trunkline, the other traffic lost \d % instead/,
   trombone: /a trombone.*The balancer has migrated app-01 to (?:ada|grace)/,
   night: /has emptied .*has woken/,
   failure: /with 5 VMs.*all run again.*rejoins/,

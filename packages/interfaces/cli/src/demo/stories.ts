@@ -1,12 +1,24 @@
 /** The stories of `trunkline demo`. A story causes a situation; every decision and figure is the controller's. */
-import { TrunklineError, countText, durationText, effectText, hostName, listText } from "@trunkline/model";
+import {
+  TrunklineError,
+  countText,
+  durationText,
+  effectText,
+  hostName,
+  listText,
+  rateText,
+  ratioText,
+} from "@trunkline/model";
 import type { HostStandby, MoveReport } from "@trunkline/model";
 import type { StoryStatus } from "@trunkline/server";
+import { size } from "../output/units.ts";
+import { backupBps, uplinkTrial } from "./uplink-trial.ts";
+import type { UplinkTrial } from "./uplink-trial.ts";
 import { actor } from "./stage.ts";
 import type { Stage } from "./stage.ts";
 
 /** Shows a caption as soon as the viewer has read the one before. */
-export type Say = (line: string) => Promise<void>;
+export type Say = (line: string, charts?: StoryStatus["charts"]) => Promise<void>;
 
 export interface Story extends Pick<StoryStatus, "name" | "title" | "page"> {
   play(stage: Stage, say: Say): Promise<void>;
@@ -82,30 +94,37 @@ async function missingVlan(stage: Stage, say: Say): Promise<void> {
 }
 
 async function fullUplink(stage: Stage, say: Say): Promise<void> {
-  const { hosts } = stage.service;
-  const [host, others] = [hostName("ada"), ["grace", "edsger", "barbara"]];
-  const vms = stage.runningVms.filter((vm) => vm.host === host);
-  const useText = ({ totalMs, overloadedMs }: Awaited<ReturnType<Stage["uplinkUse"]>>): string =>
-    overloadedMs === 0
-      ? `This took ${durationText(totalMs)}. The uplink was busy, but never overloaded.`
-      : `This took ${durationText(totalMs)}. The uplink was overloaded for ${durationText(overloadedMs)}.`;
-  await say("Without Trunkline: virsh migrates all VMs of ada, each as fast as it can.");
-  const moves = vms.map(({ name }, at) => [name, others[at % others.length] ?? ""] as const);
-  const without = await stage.uplinkUse(host, stage.virsh(...moves));
-  await say(`${useText(without)} The VMs' own packets had to wait, or were dropped.`);
-  await say("The VMs return to ada.");
+  const host = hostName("ada");
+  const { waves } = await stage.service.hosts.previewEvacuation(host, stage.signal);
+  const moves = waves.flat().map(({ name, target }) => [name, target] as const);
+  const resultOf = (title: string, { curve, tookMs, lostBytes, lostRatio }: UplinkTrial) => {
+    const [loss, took] = [ratioText(lostRatio), durationText(tookMs)];
+    const summary = `The other traffic lost ${loss} (${size(lostBytes)}). The migrations took ${took}.`;
+    return { loss, took, chart: { title, curve, summary } };
+  };
+  await say(
+    `A backup of ${rateText(backupBps)} uses the uplink of ${host}, whose ${countText(moves.length, "VM")} must leave.`,
+  );
+  await say("Without Trunkline: virsh migrates them all, each as fast as it can.");
+  const without = resultOf(
+    "Without Trunkline",
+    await uplinkTrial(stage, host, async () => await stage.virsh(...moves)),
+  );
+  await say(without.chart.summary);
+  await say(`The VMs return to ${host}.`);
   await stage.tidyUp();
-  await say("With Trunkline: the same evacuation. It fills only the room that the other traffic leaves free.");
-  await hosts.enterMaintenance(host, actor);
-  const evacuation = stage.until("the evacuation", async () => {
-    const now = await hosts.evacuation(host);
-    return now?.state !== "running" && now;
-  });
-  const use = await stage.uplinkUse(host, evacuation);
-  for (const { name, why } of (await evacuation).vms)
-    if (stage.cluster.runningOn(name).includes(host)) await say(`${name} stays: ${why}.`);
-  await hosts.exitMaintenance(host, actor);
-  await say(useText(use));
+  await say(
+    "With Trunkline: the same migrations to the same targets. They use the room that the other traffic leaves.",
+  );
+  const migrateAll = async (): Promise<void> => {
+    for (const report of await Promise.all(moves.map(async ([vm, target]) => await stage.migrate(vm, target))))
+      if (report.outcome !== "completed") await say(outcomeText(report));
+  };
+  const checked = resultOf("With Trunkline", await uplinkTrial(stage, host, migrateAll));
+  await say(
+    `With Trunkline, the other traffic lost ${checked.loss} instead of ${without.loss}. The migrations took ${checked.took} instead of ${without.took}.`,
+    [without.chart, checked.chart],
+  );
 }
 
 async function trombone(stage: Stage, say: Say): Promise<void> {

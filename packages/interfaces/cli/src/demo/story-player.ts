@@ -9,6 +9,7 @@ import type { Story } from "./stories.ts";
 interface Performance {
   state: StoryStatus["state"];
   lines: string[];
+  charts?: StoryStatus["charts"];
 }
 
 const limits = {
@@ -68,10 +69,10 @@ export class StoryPlayer implements Stories {
       await this.#stage.tidyUp();
       const lines: string[] = [];
       this.#readAtMs = 0;
-      await story.play(this.#stage, async (line) => {
+      await story.play(this.#stage, async (line, charts) => {
         await systemClock.sleep(Math.max(0, this.#readAtMs - systemClock.nowMs()), this.#stage.signal);
         lines.push(line);
-        performance.lines = lines;
+        Object.assign(performance, { lines, charts });
         const readingMs = Math.min(limits.longestMs, Math.max(limits.shortestMs, limits.characterMs * line.length));
         this.#readAtMs = systemClock.nowMs() + readingMs;
       });

@@ -10,7 +10,7 @@ const visitMs = 15_000;
 const adjust = (config: ServiceConfig): ServiceConfig => ({
   ...config,
   observe: { ...config.observe, intervalMs: visitMs },
-  power: { ...config.power, intervalMs: 2 * visitMs, sleepWindowMs: 2 * visitMs },
+  power: { ...config.power, intervalMs: visitMs, sleepWindowMs: 2 * visitMs },
 });
 
 /** A fifth of the usual load at 2:00, and a little more than usual at 14:00. */

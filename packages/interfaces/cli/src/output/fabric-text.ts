@@ -8,7 +8,7 @@ import type {
   Path,
   Waypoint,
 } from "@trunkline/fabric";
-import { tableLines } from "@trunkline/model";
+import { listText, tableLines } from "@trunkline/model";
 import type { ShownFinding } from "../fabric/findings-of.ts";
 import { duration, percent, rate } from "./units.ts";
 import { colours } from "./colours.ts";
@@ -150,24 +150,33 @@ export function pathText(path: FlowPath): Lines {
   ];
 }
 
-export function sprawlText({ ports, removable, instancesBefore, instancesAfter }: SprawlReport): Lines {
+/** @param commands remove the VLANs that are proven to be unused. */
+export function sprawlText(
+  { ports, instancesBefore, instancesAfter }: SprawlReport,
+  commands: readonly string[],
+): Lines {
   if (ports.length === 0) return "no trunk has a list of allowed VLANs";
-  const proven = ports.reduce((sum, port) => sum + (port.certainty === "yes" ? port.removable : 0), 0);
+  const wide = ports.filter(({ removable }) => removable > 0);
   const trees = instancesBefore === 0 ? "" : `; spanning-tree instances ${instancesBefore} -> ${instancesAfter}`;
+  const doubts = Map.groupBy(wide, ({ doubt }) => doubt);
   return [
     tableLines(ports, [
       { title: "TRUNK", value: ({ end }) => `${end.device}/${end.port}` },
-      { title: "ALLOWED", value: ({ allowed }) => String(allowed), isNumber: true },
-      { title: "IN USE", value: ({ inUse }) => String(inUse.length), isNumber: true },
-      { title: "BY POLICY", value: ({ neededByPolicy }) => String(neededByPolicy.length), isNumber: true },
-      { title: "NO KNOWN USE", value: (port) => String(port.removable), isNumber: true },
+      { title: "KEEP", value: ({ keptVlans }) => keptVlans || "none" },
+      { title: "NO KNOWN USE", value: ({ unusedVlans }) => unusedVlans || "none" },
+      {
+        title: "REMOVAL",
+        value: ({ removable, doubt }) => (removable === 0 ? "" : doubt === undefined ? "proven" : "not proven"),
+      },
     ]),
-    `VLANs without a known use: ${removable}${trees}`,
-    ...(proven === 0 ? [] : [`proven to be removable: ${proven}; trunkline network check prints the commands`]),
-    ...(proven === removable
+    `${wide.length} of ${ports.length} trunks allow VLANs without a known use${trees}`,
+    [...doubts].flatMap(([doubt, own]) =>
+      doubt === undefined
+        ? []
+        : [`not proven for ${listText(own.map(({ end }) => `${end.device}/${end.port}`))}: ${doubt}`],
+    ),
+    commands.length === 0
       ? []
-      : [
-          `not certain: ${removable - proven}; a silent machine, a VM that is off or an undescribed device may need them`,
-        ]),
+      : ["", "These commands cut nothing, also for stopped VMs and failover:", commands.map((line) => `  ${line}`)],
   ];
 }

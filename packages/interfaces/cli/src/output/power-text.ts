@@ -1,4 +1,4 @@
-import { countText } from "@trunkline/model";
+import { energyGapText, countText } from "@trunkline/model";
 import type { HostStandby, PowerAction, PowerOverview, StandbyPhase, StandbyPreview } from "@trunkline/model";
 import { decimal, duration, factLines, localTime, percent, roughly } from "./units.ts";
 import type { Lines } from "./lines.ts";
@@ -62,6 +62,7 @@ export function powerText({ plan, energy }: PowerOverview, verbose = false): Lin
       ["Memory", change(({ memoryRatio }) => percent(memoryRatio))],
       ["Automation", automation],
       ["Energy", `${kwh(energy.usedWh)} used and ${kwh(energy.savedWh)} saved since ${localTime(energy.since)}`],
+      ["Gaps", energyGapText(energy)],
       ...(verbose ? [...details, ...assumptions.map((text) => ["Assumption", text] as const)] : []),
     ]),
   ];

@@ -6,7 +6,7 @@ import {
   samplingText,
   tableLines,
 } from "@trunkline/model";
-import type { BatchPlan, LinkHistory, MovePreview, NetworkAnswer, TrafficStatus, VmTraffic } from "@trunkline/model";
+import type { BatchPlan, MovePreview, NetworkAnswer, TrafficStatus, VmTraffic } from "@trunkline/model";
 import { factLines, rate } from "./units.ts";
 import { paragraphs } from "./lines.ts";
 import type { Lines } from "./lines.ts";
@@ -26,6 +26,7 @@ export const planFactLines = ({ facts, links }: Pick<BatchPlan, "facts" | "links
 export function networkFactLines(report: MovePreview, verbose: boolean): readonly string[] {
   const { network, outcome } = report;
   if (network === undefined) return [];
+  if (report.isSummary === true) return factLines([["Details", "have expired (retention.detailDays)"]]);
   const rows = networkFacts(report).map(rowOf);
   // The line of the gateway has the effect between the sites.
   const hasEffect = outcome !== "refused" && (verbose || network.effect?.isBetweenSites === false);
@@ -85,21 +86,5 @@ export function trafficStatusText({ isOn, hosts, gateways }: TrafficStatus): Lin
           { title: "ACTIVE ROUTER", value: ({ routers }) => routers.join(", ") || "–" },
           { title: "AT", value: ({ devices }) => devices.join(", ") || "unknown" },
         ]),
-  ]);
-}
-
-/** Lists each migration in the row of the last sample before its end. */
-export function linkHistoryText({ link, from, to, items, migrations }: LinkHistory): Lines {
-  if (items.every(({ forwardBps, reverseBps }) => forwardBps === null && reverseBps === null))
-    return `${link} was not measured in this time`;
-  const marks = migrations.map((move) => ({ ...move, at: items.findLast(({ at }) => at <= move.endedAt)?.at }));
-  return tableLines(items, [
-    { title: "TIME", value: ({ at }) => new Date(at).toLocaleString("sv") },
-    { title: `FROM ${from}`, value: ({ forwardBps }) => rate(forwardBps), isNumber: true },
-    { title: `FROM ${to}`, value: ({ reverseBps }) => rate(reverseBps), isNumber: true },
-    {
-      title: "MIGRATIONS",
-      value: ({ at }) => marks.flatMap((mark) => (mark.at === at ? [`${mark.vm} to ${mark.target}`] : [])).join(", "),
-    },
   ]);
 }

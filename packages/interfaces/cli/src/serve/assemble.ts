@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { liveAlarmSenders, openIdLogin } from "@trunkline/adapters";
 import { serviceLogOf } from "@trunkline/config";
 import type { LiveConfig, Logger, ServiceConfig } from "@trunkline/config";
-import { measuredJournal, measuredWorld, Service, ServiceMetrics } from "@trunkline/controller";
+import { measuredJournal, measuredWorld, scrape, Service, ServiceMetrics } from "@trunkline/controller";
 import type { Collector, ServiceOptions } from "@trunkline/controller";
 import { storeWith } from "@trunkline/ports";
 import type { Store, World } from "@trunkline/ports";
@@ -63,19 +63,13 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     logger,
     metrics: {
       contentType: metrics.contentType,
-      text: async ({ eventClients }) => {
-        metrics.eventClientsChanged(eventClients);
-        metrics.leadChanged(following === undefined);
-        const { power } = service;
-        metrics.snapshotTaken(service.cluster.snapshot(), (host) => power.controller.phaseOf(host));
-        metrics.energyRead(power.energy());
-        metrics.collectorRead(service.collector.stats());
-        metrics.queueChanged({
-          waiting: service.moves.unfinished.waiting.size,
-          underWay: service.moves.unfinished.admitted().length,
-        });
-        return await metrics.text();
-      },
+      text: async ({ eventClients }) =>
+        await scrape(service, metrics, {
+          at: world.clock.timestamp(),
+          leads: following === undefined,
+          namesVms: config.metrics.vms,
+          eventClients,
+        }),
     },
     about: aboutOf(options),
     readiness,

@@ -1,5 +1,6 @@
 import { TrunklineError, assert } from "@trunkline/model";
 import type { Batch, HostName, HostObservation } from "@trunkline/model";
+import { loadsIn } from "@trunkline/controller";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { requireRightsFor } from "../auth/host-rights.ts";
 import { automationChecklist } from "../automation-checklist.ts";
@@ -11,8 +12,6 @@ export function clusterHandlers({
   store,
   clock,
 }: HandlerContext): HandlersOf<"hosts" | "compatibility" | "maintenance" | "quarantine" | "snapshot" | "automation"> {
-  const { loads: history } = store;
-  const now = (): number => Date.parse(clock.timestamp());
   const hostOf = (name: HostName): HostObservation => {
     const host = plane.cluster.snapshot().hosts.find((one) => one.name === name);
     if (host === undefined) throw new TrunklineError("host.unknown", `there is no host ${name}`);
@@ -73,7 +72,7 @@ export function clusterHandlers({
         status: 200,
         body: {
           host: name,
-          items: span === "hour" ? plane.loads.of(name) : await history.of({ host: name }, span, now()),
+          items: span === "hour" ? plane.loads.of(name) : await loadsIn({ plane, store, clock }, { host: name }, span),
         },
       };
     },

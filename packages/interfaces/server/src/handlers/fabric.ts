@@ -1,5 +1,5 @@
 import { TrunklineError } from "@trunkline/model";
-import { linkHistory, switchRow, unknownSwitches } from "@trunkline/controller";
+import { linkHistory, rankedLinks, switchRow, taskCurves, unknownSwitches } from "@trunkline/controller";
 import { vlanChanges, changesOf } from "../changed-values.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 
@@ -7,7 +7,8 @@ export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
   const { plane } = context;
   const show = async (isFresh: boolean, signal: AbortSignal) => {
     const answer = isFresh ? plane.fabric.readWithHosts(signal) : plane.fabric.current(signal);
-    const { fabric, silent, documentProblem, matrix, readAt } = await answer;
+    const { fabric: read, silent, documentProblem, matrix, readAt } = await answer;
+    const fabric = { ...read, reserved: await plane.fabric.reserved(signal) };
     const devices = [...silent].map(([device, why]) => ({ device, why }));
     return {
       status: 200,
@@ -34,6 +35,8 @@ export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
     },
     "fabric.traffic": async () => ({ status: 200, body: plane.traffic.status() }),
     "fabric.history": async ({ query }) => ({ status: 200, body: await linkHistory(context, query) }),
+    "fabric.ranking": async ({ query }) => ({ status: 200, body: { items: await rankedLinks(context, query.span) } }),
+    "fabric.curves": async ({ query }) => ({ status: 200, body: { items: await taskCurves(context, query.task) } }),
     "fabric.change": async ({ body, caller, signal, note }) => {
       const ports = body.changes.map(({ device, port }) => `${device}/${port}`);
       note({ subject: ports.join(", ") });

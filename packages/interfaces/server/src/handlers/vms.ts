@@ -1,5 +1,7 @@
 import { TrunklineError, vmId } from "@trunkline/model";
 import type { VmId, VmObservation } from "@trunkline/model";
+import { loadsIn } from "@trunkline/controller";
+import { vmHistory } from "../vm-history.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { entryOf, vmNames, vmPage } from "../vm-pages.ts";
 import type { VmSources } from "../vm-pages.ts";
@@ -7,7 +9,7 @@ import { changesOf } from "../changed-values.ts";
 
 export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): HandlersOf<"vms"> {
   const { vms } = plane;
-  const { loads: history } = store;
+  const history = { plane, store, clock };
   const now = (): number => Date.parse(clock.timestamp());
   const sources = (): VmSources => ({
     view: plane.activities.now(),
@@ -40,8 +42,13 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
       if (!plane.cluster.snapshot().vms.some((vm) => vm.id === id)) throw noVm(id);
       return {
         status: 200,
-        body: { id, items: span === "hour" ? plane.loads.vms.of(id) : await history.of({ vm: id }, span, now()) },
+        body: { id, items: span === "hour" ? plane.loads.vms.of(id) : await loadsIn(history, { vm: id }, span) },
       };
+    },
+    "vms.history": async ({ params, query }) => {
+      const vm = plane.failover.withoutOldCopies(plane.cluster.snapshot()).vms.find(({ id }) => id === vmId(params.id));
+      if (vm === undefined) throw noVm(vmId(params.id));
+      return { status: 200, body: await vmHistory(history, vm, query) };
     },
     "vms.slowdowns": async ({ params, signal }) => ({
       status: 200,

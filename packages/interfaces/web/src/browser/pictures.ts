@@ -61,13 +61,24 @@ for (const { name, address, open: openDialog } of places) {
 }
 for (const fault of faults) process.stderr.write(`${fault}\n`);
 
-// The README shows this picture.
+// The guide to measured traffic shows this picture.
 if (folder === undefined) {
   await migrate(service, "app-01", "edsger");
   await page.setViewportSize({ width: 1_280, height: 1_400 });
   await page.goto("/migrate?vm=db-01&target=edsger");
   await page.locator(".tl-labels").first().waitFor();
   await page.locator(".tl-migrate__form > :last-child").screenshot({ path: join(target, "../path.png") });
+}
+
+// The README shows the end of this story.
+if (folder === undefined || addresses.includes("/")) {
+  await using demo = await startService("demo");
+  await using story = await openPage(browser, demo, { width: 1_440 });
+  await logIn(story.page, demo.adminToken);
+  await story.page.getByRole("button", { name: "An evacuation fills an uplink" }).click();
+  const charts = story.page.getByRole("region", { name: "The uplink of ada" });
+  await charts.locator("canvas").last().waitFor({ timeout: 300_000 });
+  await charts.screenshot({ path: join(target, folder === undefined ? "../uplink.png" : "uplink.png") });
 }
 
 /** Waits until link loads are measured, because the predictions in the pictures depend on them. */

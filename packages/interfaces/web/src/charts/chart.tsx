@@ -25,7 +25,7 @@ export function Chart(props: ChartProps) {
           <Plot {...props} />
           <ul className="tl-chart__lines">
             {lines.map((line) => (
-              <li key={line.title} data-tone={line.tone}>
+              <li key={line.title} data-tone={line.tone} data-area={line.isArea}>
                 {line.title}
               </li>
             ))}

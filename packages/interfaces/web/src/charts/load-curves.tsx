@@ -1,6 +1,6 @@
 import { ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { loadSpans } from "@trunkline/model";
-import type { LoadSample, LoadSpan } from "@trunkline/model";
+import type { LoadFigureName, LoadSample, LoadSpan } from "@trunkline/model";
 import { Panel, Panels } from "../controls/panel.tsx";
 import { useAddress } from "../data/use-address.ts";
 import type { Address } from "../data/use-address.ts";
@@ -34,11 +34,11 @@ export function LoadCurves({ loads, span, network }: LoadCurvesProps) {
   );
 }
 
-export const waitsFor = {
+const waitsFor = {
   hour: "The chart needs two samples. The second one arrives within 30 seconds.",
-  day: "One sample every 15 minutes. The chart starts 30 minutes after the first start of the controller.",
-  week: "One sample every 2 hours. The chart starts 4 hours after the first start of the controller.",
-  month: "One sample every 8 hours. The chart starts 16 hours after the first start of the controller.",
+  day: "One sample every 15 minutes. The chart starts with the second one.",
+  week: "One sample every 2 hours. The chart starts with the second one.",
+  month: "One sample every 8 hours. The chart starts with the second one.",
 } as const satisfies Readonly<Record<LoadSpan, string>>;
 
 export const spanOf = ({ get }: Pick<Address, "get">): LoadSpan =>
@@ -70,7 +70,7 @@ export function timeAxis(samples: readonly { readonly at: string }[], span: Load
   };
 }
 
-export function rateAxis(lines: readonly Line[]): ChartProps["y"] {
+function rateAxis(lines: readonly Line[]): ChartProps["y"] {
   const isQuiet = lines.every(({ values }) => values.every((bps) => (bps ?? 0) <= leastScaleBps));
   return { title: "Rate", format: megabits, ...(isQuiet ? { max: leastScaleBps } : {}) };
 }
@@ -89,22 +89,69 @@ function Curves({ samples, network, span }: CurvesProps) {
   const memory = line("Memory", "second", ({ memoryRatio }) => memoryRatio);
   const received = line("Network in", "main", ({ rxBps }) => rxBps);
   const sent = line("Network out", "second", ({ txBps }) => txBps);
+  // Each sample of the last hour is its own peak.
+  const withPeak = (title: string, name: LoadFigureName): readonly Line[] => [
+    ...(span === "hour" ? [] : [line("Peak", "quiet", ({ peak }) => peak?.[name] ?? null)]),
+    line(title, "main", (sample) => sample[name] ?? null),
+  ];
+  const summary = ({ values }: Line, name: LoadFigureName, format: (value: number) => string): string =>
+    summaryOf(
+      values,
+      format,
+      samples.map(({ peak }) => peak?.[name] ?? null),
+    );
+  const waits = [
+    {
+      title: "CPU wait",
+      name: "cpuWaitRatio",
+      format: (ratio: number) => `${Math.round(ratio * 1_000) / 10} %`,
+      least: 0.05,
+    },
+    {
+      title: "Disk latency",
+      name: "diskLatencyMs",
+      format: (ms: number) => `${Math.round(ms * 10) / 10} ms`,
+      least: 1,
+    },
+  ] as const;
   return (
     <Panels>
       <Chart
         title="CPU and memory"
-        summary={`CPU ${summaryOf(cpu.values, percent)}; memory ${summaryOf(memory.values, percent)}.`}
+        summary={`CPU ${summary(cpu, "cpuRatio", percent)}; memory ${summary(memory, "memoryRatio", percent)}.`}
         x={x}
         y={{ title: "Used", format: percent, max: 1 }}
-        lines={[cpu, memory]}
+        lines={[
+          ...(span === "hour" ? [] : [line("CPU peak", "quiet", ({ peak }) => peak?.cpuRatio ?? null)]),
+          cpu,
+          memory,
+        ]}
       />
       <Chart
         title={network}
-        summary={`Network in ${summaryOf(received.values, megabits)}; network out ${summaryOf(sent.values, megabits)}.`}
+        summary={`Network in ${summary(received, "rxBps", megabits)}; network out ${summary(sent, "txBps", megabits)}.`}
         x={x}
         y={rateAxis([received, sent])}
         lines={[received, sent]}
       />
+      {waits.map(({ title, name, format, least }) => {
+        const lines = withPeak(title, name);
+        const mean = lines.at(-1);
+        const known = lines.flatMap(({ values }) => values.filter((value) => value !== null));
+        return (
+          mean !== undefined &&
+          known.length > 0 && (
+            <Chart
+              key={name}
+              title={title}
+              summary={`${summary(mean, name, format)}.`}
+              x={x}
+              y={{ title, format, max: 1.05 * Math.max(least, ...known) }}
+              lines={lines}
+            />
+          )
+        );
+      })}
     </Panels>
   );
 }
@@ -113,8 +160,8 @@ function Curves({ samples, network, span }: CurvesProps) {
 const leastScaleBps = 1e6;
 const msPerS = 1_000;
 const steps = {
-  hour: [15, 60, 300, 600, 900],
-  day: [3_600, 7_200, 14_400, 21_600],
-  week: [86_400],
-  month: [86_400, 432_000, 604_800],
+  hour: [15, 60, 300, 600, 900, 1_800],
+  day: [3_600, 7_200, 14_400, 21_600, 43_200, 86_400],
+  week: [86_400, 172_800, 345_600],
+  month: [86_400, 432_000, 604_800, 1_209_600],
 } as const satisfies Readonly<Record<LoadSpan, readonly number[]>>;

@@ -2,13 +2,15 @@ import { useEffect, useRef } from "react";
 import UPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 
-export type Tone = "main" | "second" | "quiet";
+export type Tone = "main" | "second" | "quiet" | "limit";
 
 export interface Line {
   readonly title: string;
   readonly tone: Tone;
   readonly values: readonly (number | null)[];
   readonly isPoints?: boolean;
+  /** Draws an area on top of the areas before it. An unknown value leaves a gap. */
+  readonly isArea?: boolean;
   /** Interrupts the line at unknown values. Otherwise the line connects the known values around them. */
   readonly hasGaps?: boolean;
 }
@@ -23,6 +25,9 @@ export interface ChartProps {
   readonly summary: string;
   readonly x: Axis & {
     readonly values: readonly number[];
+    /** Makes each value last from its place up to this one. */
+    readonly ends?: readonly number[];
+    readonly max?: number;
     /** Allowed distances between axis marks. Default: round numbers. */
     readonly steps?: readonly number[];
     /** Added to values before axis marks are placed, so that marks of days are at local midnight. */
@@ -44,7 +49,12 @@ export function Plot(props: ChartProps) {
     latest.current = props;
     plot.current?.setData(dataOf(props));
   }, [props]);
-  const shape = JSON.stringify([props.lines.map(({ tone, isPoints }) => [tone, isPoints]), props.band === undefined]);
+  const shape = JSON.stringify([
+    props.lines.map(({ tone, isPoints }) => [tone, isPoints]),
+    props.band === undefined,
+    props.x.steps,
+    props.x.shift,
+  ]);
   useEffect(() => {
     const container = holder.current;
     if (container === null) return undefined;
@@ -74,7 +84,24 @@ const colour = (name: string): string => getComputedStyle(document.documentEleme
 function dataOf({ x, lines, band }: ChartProps): UPlot.AlignedData {
   const edges = band === undefined ? [] : [band.upper, band.lower];
   const places = x.values.map((value) => value + (x.shift ?? 0));
-  return [places, ...edges, ...lines.map(({ values }) => values)].map((values) => [...values]) as UPlot.AlignedData;
+  const rows = [...edges, ...stacked(lines).map(({ values }) => values)];
+  const { ends } = x;
+  if (ends === undefined) return [places, ...rows].map((values) => [...values]) as UPlot.AlignedData;
+  const corners = places.flatMap((place, at) => [place, (ends[at] ?? 0) + (x.shift ?? 0)]);
+  return [corners, ...rows.map((values) => values.flatMap((value) => [value, value]))] as UPlot.AlignedData;
+}
+
+/** Returns the lines in the order of drawing. Each area reaches down to zero, so the highest one comes first. */
+function stacked(lines: readonly Line[]): readonly Line[] {
+  const areas: Line[] = [];
+  for (const line of lines.filter(({ isArea }) => isArea === true)) {
+    const below = areas[0]?.values ?? [];
+    areas.unshift({
+      ...line,
+      values: line.values.map((value, at) => (value === null ? null : value + (below[at] ?? 0))),
+    });
+  }
+  return [...areas, ...lines.filter(({ isArea }) => isArea !== true)];
 }
 
 function optionsOf(latest: { readonly current: ChartProps }, width: number): UPlot.Options {
@@ -92,17 +119,18 @@ function optionsOf(latest: { readonly current: ChartProps }, width: number): UPl
     legend: { show: false },
     cursor: { show: false },
     scales: {
-      x: { time: false },
+      x: { time: false, ...(x.max !== undefined && { range: (_, min, max) => [min, latest.current.x.max ?? max] }) },
       y: { range: (_, __, max) => [0, latest.current.y.max ?? (max > 0 ? max * 1.05 : 1)] },
     },
     series: [
       {},
       ...(band === undefined ? [] : [edge, edge]),
-      ...lines.map(({ tone, isPoints = false, hasGaps = false }): UPlot.Series => ({
+      ...stacked(lines).map(({ tone, isPoints = false, hasGaps = false, isArea = false }): UPlot.Series => ({
         stroke: () => colour(`--tl-line-${tone}`),
-        width: 2,
-        ...(tone === "second" ? { dash: [6, 4] } : {}),
-        spanGaps: !hasGaps,
+        width: isArea ? 0 : 2,
+        ...(isArea && { fill: () => colour(`--tl-area-${tone}`) }),
+        ...(tone === "second" || tone === "limit" ? { dash: [6, 4] } : {}),
+        spanGaps: !hasGaps && !isArea,
         points: { show: isPoints, size: 7, fill: () => colour(`--tl-line-${tone}`) },
         ...(isPoints ? { paths: () => null } : {}),
       })),

@@ -6,7 +6,7 @@ import { useNavigate } from "react-router";
 import { linkId } from "@trunkline/fabric";
 import { useMay } from "../session/session.ts";
 import { powerTexts } from "../show/power-text.ts";
-import { megabits, percent } from "../show/units.ts";
+import { megabits, percent, unknown } from "../show/units.ts";
 import type { Placed } from "./layout.ts";
 import { selectEnd, useMapView, useLayerMarks } from "./map-view.ts";
 import { useAlarmsOf } from "../alarms/active-alarms.tsx";
@@ -57,8 +57,8 @@ function dropOn(host: string, onVm: (vm: string) => void): DropProps {
 
 export type DeviceNode = Node<{ readonly placed: Placed }, "device">;
 
-/** Three VMs with names of this length fit in one row of a host. */
-const shortName = 8;
+/** Two VMs with names of this length fit in one row of a host. */
+const shortName = 9;
 
 /** Shrinks a long name, because names of hosts and VMs often differ only at their end. @param width in pixels. */
 const fitted = (text: string, width: number) => ({ fontSize: `clamp(0.65em, ${(1.7 * width) / text.length}px, 1em)` });
@@ -159,7 +159,7 @@ function Strip({ name, ratio }: { readonly name: string; readonly ratio: number 
   return (
     <span className="tl-strip" data-band={bandOf(ratio ?? 0)}>
       <span className="tl-number">
-        {name} {ratio === null ? "no data yet" : percent(ratio)}
+        {name} {ratio === null ? unknown : percent(ratio)}
       </span>
       <progress max={1} aria-hidden="true" value={ratio ?? 0} />
     </span>
@@ -176,7 +176,7 @@ function Chips({ host }: { readonly host: string }) {
   const moving = new Set(moves.filter(({ state }) => state.phase !== "queued").map(({ request }) => request.vm));
   const rank = ({ name }: { readonly name: string }): number => Number(kindOf(name) === undefined);
   const isWide = vms.some(({ name }) => name.length > shortName);
-  const chipsShown = isWide ? 6 : 8;
+  const chipsShown = isWide ? 3 : 6;
   const shown =
     vms.length > chipsShown ? vms.toSorted((one, other) => rank(one) - rank(other)).slice(0, chipsShown - 1) : vms;
   return (
@@ -193,7 +193,7 @@ function Chips({ host }: { readonly host: string }) {
             ? { draggable: true, onDragStart: carry(vm.id, host) }
             : {})}
         >
-          <span style={fitted(vm.name, 90)}>{vm.name}</span>
+          <span style={fitted(vm.name, isWide ? 190 : 96)}>{vm.name}</span>
         </span>
       ))}
       {vms.length > shown.length && <span className="tl-chip">+{vms.length - shown.length}</span>}

@@ -2,6 +2,7 @@
 import { ViewportPortal, useViewportStore } from "@xyflow/react";
 import { createContext, useContext } from "react";
 import type { CSSProperties } from "react";
+import type { LinkOnMap } from "@trunkline/fabric";
 import { limits } from "../limits.ts";
 import { pointOn } from "./geometry.ts";
 import type { Line, Point } from "./geometry.ts";
@@ -60,6 +61,39 @@ const Band = ({ kind, d }: BandProps) => (
   </g>
 );
 
+/** Width of the band of a full link. */
+const capacityWidth = 30;
+
+/** The width of the frame is the capacity. It contains the other traffic and the migrations, side by side. */
+function SharedBand({ line: { from, to }, link }: { readonly line: Line; readonly link: LinkOnMap }) {
+  const { bps, ratio, migrationsBps = 0 } = fullerCopyOf(link);
+  const allWidth = capacityWidth * Math.min(1, ratio ?? 0);
+  const copyWidth = (allWidth * migrationsBps) / Math.max(1, bps ?? 0);
+  // All bands have their other traffic on the same side, whichever end a link names first.
+  const [start, end] = from.y > to.y || (from.y === to.y && from.x < to.x) ? [from, to] : [to, from];
+  const degrees = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
+  const [length, top] = [Math.hypot(end.x - start.x, end.y - start.y), capacityWidth / 2];
+  return (
+    <g transform={`translate(${start.x} ${start.y}) rotate(${degrees})`}>
+      <rect data-part="capacity" y={-top} width={length} height={capacityWidth} />
+      <rect data-part="other" y={top - allWidth + copyWidth} width={length} height={allWidth - copyWidth} />
+      <rect data-part="migrations" y={top - allWidth} width={length} height={copyWidth} />
+    </g>
+  );
+}
+
+const fullerCopyOf = ({ aToB, bToA }: LinkOnMap) =>
+  (aToB.migrationsBps ?? -1) >= (bToA.migrationsBps ?? -1) ? aToB : bToA;
+
+/** The links on which running migrations have a known share of the capacity. */
+function useSharedLinks(highlights: readonly Highlight[]): readonly LinkOnMap[] {
+  const { links, moves } = useTopology();
+  const copied = new Set(highlights.flatMap((one) => (one.kind === "copy" && moves.length > 0 ? one.links : [])));
+  return [...copied]
+    .flatMap((id) => links.get(id) ?? [])
+    .filter((link) => fullerCopyOf(link).ratio !== null && fullerCopyOf(link).migrationsBps !== undefined);
+}
+
 const meanings = {
   full: "Busy link",
   copy: "Migration",
@@ -71,6 +105,7 @@ const meanings = {
 /** The legend lists only the symbols that are currently on the map. */
 export function HighlightLegend({ highlights }: Emphasis) {
   const hasUntested = useTopology().drawing.links.some(({ isUnknown }) => isUnknown === true);
+  const isShared = useSharedLinks(highlights).length > 0;
   return (
     <ul className="tl-legend" aria-label="Legend">
       {(hasUntested ? [false, true] : [false]).map((isUnknown) => (
@@ -82,7 +117,7 @@ export function HighlightLegend({ highlights }: Emphasis) {
         </li>
       ))}
       {kinds
-        .filter((kind) => highlights.some((one) => one.kind === kind))
+        .filter((kind) => highlights.some((one) => one.kind === kind) && !(isShared && kind === "copy"))
         .map((kind) => (
           <li key={kind}>
             <svg className="tl-bands" width="29" height="14" viewBox="0 0 58 28" aria-hidden="true">
@@ -91,6 +126,17 @@ export function HighlightLegend({ highlights }: Emphasis) {
             {meanings[kind]}
           </li>
         ))}
+      {isShared &&
+        Object.entries({ other: "Other traffic", migrations: "Migrations", capacity: "Free capacity" }).map(
+          ([part, text]) => (
+            <li key={part}>
+              <svg className="tl-bands" width="16" height="14" aria-hidden="true">
+                <rect data-part={part} x="1" y="1" width="14" height="12" />
+              </svg>
+              {text}
+            </li>
+          ),
+        )}
     </ul>
   );
 }
@@ -98,15 +144,19 @@ export function HighlightLegend({ highlights }: Emphasis) {
 export function HighlightLayer({ lines, places }: LayerProps) {
   const { highlights } = useContext(EmphasisContext);
   const { links: figures, hosts, drawing } = useTopology();
+  const shared = useSharedLinks(highlights).filter(({ id }) => lines.has(id));
   const most = drawing.isDense ? 1 : limits.labelsPerPlace;
   const scale = useViewportStore(({ transform: [, , zoom] }) =>
     highlights.length === 0 ? 1 : Math.max(1, readableZoom / zoom),
   );
-  const pathsOf = ({ links, ends }: Highlight): readonly string[] => {
+  const pathsOf = ({ kind, links, ends }: Highlight): readonly string[] => {
+    const hasParts = (link: string): boolean => kind === "copy" && shared.some(({ id }) => id === link);
     const drawn = links.flatMap((link) => lines.get(link) ?? []);
     const [one, other] = (ends ?? []).flatMap((host) => places.get(host) ?? []).map(bottomOf);
     if (drawn.length > 0 || one === undefined || other === undefined)
-      return drawn.map(({ from, to }) => `M${from.x} ${from.y}L${to.x} ${to.y}`);
+      return links
+        .flatMap((link) => (hasParts(link) ? [] : (lines.get(link) ?? [])))
+        .map(({ from, to }) => `M${from.x} ${from.y}L${to.x} ${to.y}`);
     return [
       `M${one.x} ${one.y}C${one.x} ${one.y + curveDepth} ${other.x} ${other.y + curveDepth} ${other.x} ${other.y}`,
     ];
@@ -150,6 +200,10 @@ export function HighlightLayer({ lines, places }: LayerProps) {
           const own = highlights.filter((one) => one.kind === kind);
           const d = [...new Set(own.flatMap(pathsOf))].join("");
           return d !== "" && <Band key={kind} kind={kind} d={d} />;
+        })}
+        {shared.map((link) => {
+          const line = lines.get(link.id);
+          return line && <SharedBand key={link.id} line={line} link={link} />;
         })}
         {[...arrows].map(([transform, kind]) => (
           <polygon key={transform} data-kind={kind} points="-13,-13 18,0 -13,13 -5,0" transform={transform} />

@@ -46,11 +46,11 @@ export interface LayoutLink {
 }
 
 const sizes = {
-  host: { width: 224, height: 140 },
+  host: { width: 208, height: 148 },
   denseHost: { width: 136, height: 60 },
   device: { width: 184, height: 56 },
 } as const;
-const gap = { hosts: 14, tiers: 92, outside: 156, racks: 28, sites: 56, frame: 10, aside: 90 } as const;
+const gap = { hosts: 14, tiers: 84, outside: 112, racks: 28, sites: 56, frame: 10, aside: 90 } as const;
 /** The number of columns grows in steps, so that adding a host rarely moves others. */
 const columnSteps = [6, 8, 12, 16, 24, 32] as const;
 const [leastDenseRows, mostDenseRows] = [4, 8];

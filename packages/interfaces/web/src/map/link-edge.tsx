@@ -10,6 +10,7 @@ import { arrowOf, pointOn } from "./geometry.ts";
 import type { Line } from "./geometry.ts";
 import { markTexts } from "./layers.ts";
 import type { LinkMark } from "./layers.ts";
+import { troublingRatio } from "@trunkline/fabric";
 import type { OneDirection } from "@trunkline/fabric";
 import { useLayerMarks } from "./map-view.ts";
 import { useTopology } from "./topology-data.ts";
@@ -54,20 +55,29 @@ function HalfArrow({
   line,
   width,
   isParallel,
-  path: { ratio, bps },
+  path,
 }: {
   readonly line: Line;
   readonly width: number;
   readonly isParallel: boolean;
   readonly path: OneDirection;
 }) {
+  const { ratio, bps, migrationsBps = 0 } = path;
+  const band = bandOf(troublingRatio(path) ?? 0);
   const at = pointOn(line, 0.25);
   const isKnown = ratio !== null;
   // The labels of parallel links would overlap, so only a high load gets one.
-  const hasTag = isParallel ? isKnown && bandOf(ratio) !== "low" : isKnown || bps !== null;
+  const hasTag = isParallel ? isKnown && band !== "low" : isKnown || bps !== null;
   return (
     <>
-      <polygon className="tl-arrow" data-band={isKnown ? bandOf(ratio) : "unknown"} points={arrowOf(line, width)} />
+      <polygon className="tl-arrow" data-band={isKnown ? band : "unknown"} points={arrowOf(line, width)} />
+      {migrationsBps > 0 && bps !== null && (
+        <path
+          className="tl-arrow__copy"
+          strokeWidth={width}
+          d={`M${line.from.x} ${line.from.y}L${Object.values(pointOn(line, (0.4 * migrationsBps) / bps)).join(" ")}`}
+        />
+      )}
       {hasTag && <Tag at={at} text={isKnown ? percent(ratio) : megabits(bps)} />}
     </>
   );
@@ -101,11 +111,11 @@ function Tag({
   readonly at: { readonly x: number; readonly y: number };
   readonly text: string;
 }) {
-  const width = 10 + text.length * 8;
+  const width = 10 + text.length * 10;
   return (
     <g className="tl-tag" transform={`translate(${x} ${y})`}>
-      <rect x={-width / 2} y={-10} width={width} height={20} rx={4} />
-      <text textAnchor="middle" y={5}>
+      <rect x={-width / 2} y={-12} width={width} height={24} rx={4} />
+      <text textAnchor="middle" y={6}>
         {text}
       </text>
     </g>

@@ -82,6 +82,7 @@ const bands = [
   ["high", "Below 90 %"],
   ["full", "90 % or more"],
   ["unknown", "Unknown"],
+  ["copy", "Migrations"],
 ] as const;
 
 const marks = {

@@ -1,5 +1,6 @@
 /** Effects of several migrations on the network. */
 import type { CheckResult, NetworkAnswer, PlannedLink } from "@trunkline/model";
+import { PlannedLinks } from "../charts/task-links.tsx";
 import { LoadBar } from "../controls/load-bar.tsx";
 import { deviceName } from "../network/link-names.ts";
 import { Panel } from "../controls/panel.tsx";
@@ -30,6 +31,7 @@ export function PlanNetwork({ moves, facts = [], links = [], checks }: PlanNetwo
         <PlanPicture moves={moves} />
       </Panel>
       <Panel title="Link load" beside={links.length > 0 && "prediction; during: the peak"} isWide>
+        <PlannedLinks links={links} />
         {links.length === 0 ? (
           <p className="tl-plan-note">Unknown, because no link between these hosts is known. Add their switches.</p>
         ) : (
@@ -100,7 +102,7 @@ function Load({ link, when, bps }: LoadProps) {
   if (beforeBps === null) return `At least ${rateText(bps)}`;
   if (capacityBps === null) return rateText(bps);
   return (
-    <span className="tl-link-load" data-copy={when === "during" && bps < capacityBps}>
+    <span className="tl-link-load" data-copy={when === "during" && bps <= capacityBps}>
       <LoadBar name={`Load of ${nameOf(link)} ${when} the migrations`} ratio={bps / capacityBps} />
       <span className="tl-subtle tl-number">{rateText(bps)}</span>
     </span>

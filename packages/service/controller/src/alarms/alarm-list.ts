@@ -1,5 +1,6 @@
 /** Collects the current alarms. If a source cannot be read, that is an alarm as well. */
 import type { Alarm, HostName, LoadSample } from "@trunkline/model";
+import type { Store } from "@trunkline/ports";
 import { findAlarms } from "./find-alarms.ts";
 import type { AlarmSources, LoadThresholds } from "./find-alarms.ts";
 import type { ControlPlane } from "../plane/control-plane.ts";
@@ -10,17 +11,7 @@ const limits = {
 
 type Plane = Pick<
   ControlPlane,
-  | "cluster"
-  | "managers"
-  | "moves"
-  | "diskMoves"
-  | "hosts"
-  | "rules"
-  | "fabric"
-  | "failover"
-  | "vms"
-  | "storage"
-  | "updates"
+  "cluster" | "managers" | "moves" | "hosts" | "rules" | "fabric" | "failover" | "vms" | "storage" | "updates"
 >;
 
 export interface AlarmLoads {
@@ -34,11 +25,18 @@ type History = Pick<AlarmSources, "moves" | "diskMoves" | "updates">;
 
 export class AlarmList {
   readonly #plane: Plane;
+  readonly #store: Pick<Store, "journal" | "disks">;
   readonly #loads: AlarmLoads;
   readonly #ownProblems: () => OwnProblems;
   #history: History = { moves: [], diskMoves: [], updates: undefined };
 
-  constructor(plane: Plane, loads: AlarmLoads, ownProblems: () => OwnProblems) {
+  constructor(
+    plane: Plane,
+    store: Pick<Store, "journal" | "disks">,
+    loads: AlarmLoads,
+    ownProblems: () => OwnProblems,
+  ) {
+    this.#store = store;
     this.#plane = plane;
     this.#loads = loads;
     this.#ownProblems = ownProblems;
@@ -92,8 +90,8 @@ export class AlarmList {
     try {
       const [unfinished, moves, diskMoves, [updates]] = await Promise.all([
         plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
-        plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
-        plane.diskMoves.page({ limit: limits.alarmMoves }),
+        this.#store.journal.summaries(),
+        this.#store.disks.summaries(),
         plane.updates.list(1),
       ]);
       // An unfinished migration has a report only while its result is unknown.

@@ -9,7 +9,6 @@ import type {
   HostStandby,
   LastSeenVm,
   LoadSample,
-  MoveReport,
   NetworkMatrix,
   RuleStatus,
   SecondDefinition,
@@ -25,7 +24,7 @@ import type {
   Moment,
   Timeline,
 } from "@trunkline/model";
-import type { JournalDiskMove } from "@trunkline/ports";
+import type { DiskMoveSummary, MoveSummary } from "@trunkline/ports";
 import { isOffByOrder, isProvenOff, unprotectedText } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
 
@@ -56,7 +55,7 @@ const limits = {
 export interface FinishedReport {
   readonly vm: VmId;
   readonly at: string;
-  readonly report: MoveReport;
+  readonly report: NonNullable<MoveSummary["report"]>;
 }
 
 export interface AlarmSources {
@@ -65,7 +64,7 @@ export interface AlarmSources {
   /** Newest first. */
   readonly moves: readonly FinishedReport[];
   /** Newest first. */
-  readonly diskMoves: readonly JournalDiskMove[];
+  readonly diskMoves: readonly DiskMoveSummary[];
   readonly evacuations: readonly Evacuation[];
   readonly standbys: readonly HostStandby[];
   readonly updates: UpdateRun | undefined;
@@ -306,7 +305,7 @@ function movedVms({ snapshot, moves }: AlarmSources): readonly Untitled[] {
 
 /** Only the newest disk move of each disk counts. */
 function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] {
-  const newest = new Map<string, JournalDiskMove>();
+  const newest = new Map<string, DiskMoveSummary>();
   for (const move of diskMoves) {
     const disk = `${move.request.vm} ${move.request.disk}`;
     if (!newest.has(disk)) newest.set(disk, move);

@@ -50,6 +50,8 @@ const subjects: Partial<Readonly<Record<ClusterProblem["kind"], ClusterVerdict["
 };
 
 export class Problems implements ProblemPlane {
+  /** The result of the last calculation. Each regular reading of the network renews it. */
+  latest: (Pick<ProblemList, "problems" | "verdicts"> & Pick<NetworkHealth, "matrix">) | undefined;
   readonly #options: ProblemsOptions;
   readonly #loop: Reconciler<"list">;
   #traffic: { readonly index: FabricIndex; readonly problems: readonly TrafficProblem[] } | undefined;
@@ -135,6 +137,7 @@ export class Problems implements ProblemPlane {
     const before = this.#published;
     if (before !== undefined && before.turn > turn) return;
     this.#published = { text, turn };
+    this.latest = { problems, verdicts, matrix };
     if (text !== before?.text) this.#options.onChange({ kind: "problems", summary: problemsText(problems, verdicts) });
   }
 }

@@ -63,7 +63,7 @@ it("an error of the store in real work is sent, and the alarm ends after the las
 it("damaged history is sent with the command that restores the store, and hides no other alarm", async () => {
   await withReceiver("automatic", async ({ cluster, service, store }, sentAfter) => {
     const damage = new TrunklineError("store.failed", "malformed", { details: { isDamaged: true } });
-    Object.assign(store.disks, { pageMoves: failing(damage) });
+    Object.assign(store.disks, { summaries: failing(damage) });
     expect(await sentAfter(120_000)).toContain("critical store-failed");
     cluster.outsider.killQemu("web1", "h1");
     expect(await sentAfter(60_000)).toContain("critical vm-crashed");

@@ -192,7 +192,9 @@ export class BalanceLoop implements BalancePlane {
       world.knowledge.slowDisks = slowDisksOf(this.#diskWaits.waitsMs());
       const snapshot = this.#options.snapshot();
       this.#history.add(snapshot);
-      this.#diskWaits.observe(this.#options.cluster.own(), signal).catch(onError);
+      this.#diskWaits
+        .observe(this.#options.cluster.own(), signal)
+        .then(() => (world.knowledge.diskLatenciesMs = this.#diskWaits.latenciesMs()), onError);
       await this.#balance(signal);
     };
     const clock = {

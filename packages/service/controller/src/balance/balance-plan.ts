@@ -15,7 +15,7 @@ import type {
 } from "@trunkline/model";
 import { balanceSearch } from "@trunkline/scheduler";
 import type { BalanceInput, BalanceSearch } from "@trunkline/scheduler";
-import type { JournalMove, Store } from "@trunkline/ports";
+import type { MoveSummary, Store } from "@trunkline/ports";
 import type { DirtyRateWatch, DirtyRates } from "../facts/dirty-rate-watch.ts";
 import type { PacketTests } from "../facts/network/packet-tests.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -27,7 +27,7 @@ import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { RateLimiter } from "../moves/copy/rate-limiter.ts";
 import { controllerLimits } from "../limits.ts";
-import { sharedLimits, momentOf } from "@trunkline/ports";
+import { momentOf } from "@trunkline/ports";
 
 const limits = {
   /** Rounds of checks for hosts that seem to lack the VLANs. In a large cluster, most hosts are in other racks. */
@@ -81,7 +81,7 @@ async function searchAndCheck(
   const beganMs = world.clock.nowMs();
   // Only measurements outlast a plan. Without one, the next plan would stop at the same point.
   const isLate = (): boolean => world.clock.nowMs() - beganMs > checksMs && options.dirtyRate.lastLongMs > beganMs;
-  const recent = await store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
+  const recent = await store.journal.summaries();
   const restMs = options.settings?.restMs;
   const context = { ...options, dirtyRate, alongside: unfinished.admitted() };
   const verdicts = moveVerdicts(context, defaultMoveOptions, "drs");
@@ -170,7 +170,7 @@ async function apartNow(
 
 /** Recently migrated VMs stay where they are, because their measured load may come from the migration. */
 export function vmsInCooldown(
-  recent: readonly JournalMove[],
+  recent: readonly MoveSummary[],
   { at, timeline }: Moment,
   restMs: number = controllerLimits.balanceCooldownMs,
 ): ReadonlyMap<VmId, string> {
@@ -190,7 +190,7 @@ export function vmsInCooldown(
 
 /** Balancing does not return a VM to a host that it has recently left, to avoid repeated migrations. */
 export function leftHosts(
-  recent: readonly JournalMove[],
+  recent: readonly MoveSummary[],
   { at, timeline }: Moment,
   restMs: number = controllerLimits.balanceCooldownMs,
 ): ReadonlyMap<VmId, readonly HostName[]> {

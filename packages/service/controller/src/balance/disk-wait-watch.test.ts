@@ -34,6 +34,19 @@ it("knows the median wait of each host after two readings", async () => {
   expect(await waitsOf(lines)).toEqual({ h1: 3, h2: 80 });
 });
 
+it("knows the latency of each VM, also on a host with many", async () => {
+  const vms = Array.from({ length: 30 }, (_, index) => ({
+    id: vmId(String(index).padStart(32, "0")),
+    host: "h1",
+    power: "running",
+  }));
+  let reading = 0;
+  const diskWaits = async (): Promise<DiskWaits> => ({ requests: reading * 100, waitedNs: reading * 7e8 });
+  const watch = new DiskWaitWatch({ clock: new VirtualClock(), hypervisor: () => ({ diskWaits }) }, 0);
+  for (; reading < 2; reading += 1) await watch.observe({ vms: vms as VmObservation[] }, signal);
+  expect([...watch.latenciesMs()]).toEqual(vms.map(({ id }) => [id, 7]));
+});
+
 it("leaves out VMs with few requests, and VMs that do not answer", async () => {
   const lines = [
     ["h1", 2, 900],

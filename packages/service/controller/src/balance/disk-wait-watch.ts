@@ -5,7 +5,7 @@ import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
-  vmsPerHost: 16,
+  vmsPerHost: 200,
   /** Minimum number of disk requests between two readings. With fewer, a single slow one would decide. */
   minRequests: 20,
 } as const;
@@ -15,6 +15,7 @@ const nsPerMs = 1_000_000;
 interface HostReading {
   readonly counters: ReadonlyMap<VmId, DiskWaits>;
   readonly waitMs: number | undefined;
+  readonly ofVms?: ReadonlyMap<VmId, number>;
 }
 
 export interface DiskWaitSource {
@@ -41,6 +42,10 @@ export class DiskWaitWatch {
     return new Map(known);
   }
 
+  latenciesMs(): ReadonlyMap<VmId, number> {
+    return new Map([...this.#readings.values()].flatMap(({ ofVms = [] }) => [...ofVms]));
+  }
+
   /** Reads one host after the other if a round is due. */
   async observe({ vms }: Pick<Snapshot, "vms">, signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
@@ -64,7 +69,7 @@ export class DiskWaitWatch {
     const counters = new Map<VmId, DiskWaits>();
     if (hypervisor.diskWaits === undefined || signal.aborted) return { counters, waitMs: undefined };
     const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
-    const waitsMs: number[] = [];
+    const ofVms = new Map<VmId, number>();
     for (const vm of vms) {
       const now = await tryRead(hypervisor.diskWaits(vm, bounded));
       if (!now.known) continue;
@@ -72,9 +77,9 @@ export class DiskWaitWatch {
       const before = this.#readings.get(host)?.counters.get(vm) ?? now.value;
       const requests = now.value.requests - before.requests;
       const waitedNs = now.value.waitedNs - before.waitedNs;
-      if (requests >= limits.minRequests && waitedNs >= 0) waitsMs.push(waitedNs / requests / nsPerMs);
+      if (requests >= limits.minRequests && waitedNs >= 0) ofVms.set(vm, waitedNs / requests / nsPerMs);
     }
-    const sorted = Float64Array.from(waitsMs).sort();
-    return { counters, waitMs: sorted[Math.floor((sorted.length - 1) / 2)] };
+    const sorted = Float64Array.from(ofVms.values()).sort();
+    return { counters, ofVms, waitMs: sorted[Math.floor((sorted.length - 1) / 2)] };
   }
 }

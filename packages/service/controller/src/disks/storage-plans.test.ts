@@ -60,7 +60,7 @@ function plans({
   };
   const of = new StoragePlans({
     world: { clock: { timestamp: () => "2026-01-02T00:00:00Z" } } as unknown as World,
-    store: { disks: { pageMoves: async () => [moved as unknown as JournalDiskMove], leftovers: async () => [] } },
+    store: { disks: { summaries: async () => [moved as unknown as JournalDiskMove], leftovers: async () => [] } },
     snapshot: () =>
       ({ vms: [1, 2, 3].map((number) => ({ id: idOf(number), host, power: "running" })) }) as unknown as Snapshot,
     diskMoves,

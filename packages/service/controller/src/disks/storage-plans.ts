@@ -30,7 +30,6 @@ const limits = {
   /** Each preview asks all hosts. Later disk moves are checked only when they start. */
   previews: 40,
   previewsAtOnce: 4,
-  recentMoves: 1_000,
   /** A pool is relieved if it would be full within this number of days. */
   fullDays: 7,
 } as const;
@@ -43,7 +42,7 @@ export interface StorageSettings {
 
 export interface StoragePlansOptions {
   readonly world: World;
-  readonly store: { readonly disks: Pick<DiskRecords, "pageMoves" | "leftovers"> };
+  readonly store: { readonly disks: Pick<DiskRecords, "summaries" | "leftovers"> };
   readonly snapshot: () => Snapshot;
   readonly diskMoves: Pick<DiskMovePlane, "preview" | "request">;
   readonly settings: StorageSettings;
@@ -139,7 +138,7 @@ export class StoragePlans {
 
   async #movedToday(): Promise<ReadonlySet<string>> {
     const { store, world } = this.#options;
-    const moves = await store.disks.pageMoves({ limit: limits.recentMoves });
+    const moves = await store.disks.summaries();
     const recent = moves.filter(
       ({ state, changedAt }) => state.phase !== "refused" && msSince(world.clock, changedAt) <= limits.diskCooldownMs,
     );

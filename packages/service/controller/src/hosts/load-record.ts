@@ -1,18 +1,15 @@
-import type {
-  HostName,
-  HostObservation,
-  LoadSample,
-  NetworkLink,
-  Snapshot,
-  VmObservation,
-  VmId,
-} from "@trunkline/model";
+import { loadFigureNames, loadFiguresOf } from "@trunkline/model";
+import type { HostName, LoadSample, Snapshot, VmId } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
+import { LinkRecord } from "../network/link-record.ts";
+import { MigrationTraffic } from "../network/migration-traffic.ts";
 import { hostLimits } from "./limits.ts";
-import { endName, linkId } from "@trunkline/fabric";
+import { LoadAverages } from "./load-averages.ts";
+import { hostFiguresOf, vmFiguresOf } from "./load-figures.ts";
+import type { DiskLatencyOf } from "./load-figures.ts";
 
-/** Values per VM: processor, memory, received, sent. NaN means unknown. */
-const width = 4;
+/** Values per VM. NaN means unknown. */
+const width = loadFigureNames.length;
 
 interface Sample {
   readonly takenAt: string;
@@ -20,28 +17,25 @@ interface Sample {
   readonly figures: Float32Array;
 }
 
-/** Keeps recent load samples of all VMs in typed arrays: about 2 KiB per VM. Objects would need ten times as much. */
+/** Keeps recent load samples of all VMs in typed arrays: about 3 KiB per VM. Objects would need ten times as much. */
 class VmLoads {
   readonly #places = new Map<VmId, number>();
   readonly #free: number[] = [];
   /** Oldest first. */
   #samples: readonly Sample[] = [];
 
-  add({ takenAt, vms }: Pick<Snapshot, "takenAt" | "vms">): void {
+  add({ takenAt, vms }: Pick<Snapshot, "takenAt" | "vms">, latencyOf: DiskLatencyOf): void {
     for (const { id } of vms) if (!this.#places.has(id)) this.#places.set(id, this.#free.pop() ?? this.#places.size);
     const places = this.#places.size + this.#free.length;
     const figures = new Float32Array(places * width).fill(Number.NaN);
     const isSeen = new Uint8Array(places);
-    for (const { id, power, isLastSeen, cpuUsedRatio, memoryInUseMiB, memoryMiB, rxBps, txBps } of vms) {
-      const place = this.#places.get(id) ?? 0;
+    for (const vm of vms) {
+      const place = this.#places.get(vm.id) ?? 0;
       isSeen[place] = 1;
       // During a migration there are two copies of a VM, and only one runs.
-      if (power !== "running" || isLastSeen) continue;
-      const first = place * width;
-      figures[first] = cpuUsedRatio ?? Number.NaN;
-      figures[first + 1] = memoryInUseMiB === null ? Number.NaN : memoryInUseMiB / Math.max(1, memoryMiB);
-      figures[first + 2] = rxBps ?? Number.NaN;
-      figures[first + 3] = txBps ?? Number.NaN;
+      if (vm.power !== "running" || vm.isLastSeen) continue;
+      const own = vmFiguresOf(vm, latencyOf);
+      for (const [offset, name] of loadFigureNames.entries()) figures[place * width + offset] = own[name] ?? Number.NaN;
     }
     this.#samples = [...this.#samples, { takenAt, figures }].slice(-hostLimits.vmLoadSamples);
     for (const [id, place] of this.#places) if (isSeen[place] === 0) this.#forget(id, place);
@@ -55,7 +49,7 @@ class VmLoads {
         const value = figures[place * width + offset] ?? Number.NaN;
         return Number.isNaN(value) ? null : value;
       };
-      return { at: takenAt, cpuRatio: figure(0), memoryRatio: figure(1), rxBps: figure(2), txBps: figure(3) };
+      return { at: takenAt, ...loadFiguresOf((name) => figure(loadFigureNames.indexOf(name))) };
     });
     const first = samples.findIndex((sample) => Object.values(sample).filter((value) => value !== null).length > 1);
     return first === -1 ? [] : samples.slice(first);
@@ -77,8 +71,15 @@ const limits = {
 export class LoadRecord {
   readonly vms = new VmLoads();
   readonly #samples = new Map<HostName, LoadSample[]>();
+  readonly links: LinkRecord;
+  readonly averages: LoadAverages;
+  readonly latencyOf: DiskLatencyOf;
 
-  #links = new Map<string, readonly LoadSample[]>();
+  constructor(latencyOf: DiskLatencyOf = () => undefined, links = new LinkRecord(new MigrationTraffic())) {
+    this.latencyOf = latencyOf;
+    this.links = links;
+    this.averages = new LoadAverages(latencyOf, links);
+  }
 
   async watch(clock: Clock, snapshot: () => Snapshot, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
@@ -87,18 +88,12 @@ export class LoadRecord {
     }
   }
 
-  add({ takenAt, hosts, vms, links = [] }: Snapshot): void {
-    this.#links = new Map(
-      links.map((link) => [
-        linkId(link),
-        [...this.ofLink(linkId(link)), linkSampleOf(takenAt, link)].slice(-hostLimits.loadSamples),
-      ]),
-    );
-    this.vms.add({ takenAt, vms });
+  add({ takenAt, hosts, vms }: Snapshot): void {
+    this.vms.add({ takenAt, vms }, this.latencyOf);
     const byHost = Map.groupBy(vms, ({ host }) => host);
     for (const host of hosts) {
       const samples = this.#samples.get(host.name) ?? [];
-      samples.push(hostSampleOf(takenAt, host, byHost.get(host.name) ?? []));
+      samples.push({ at: takenAt, ...hostFiguresOf(host, byHost.get(host.name) ?? []) });
       this.#samples.set(host.name, samples.slice(-hostLimits.loadSamples));
     }
     const names = new Set(hosts.map(({ name }) => name));
@@ -109,38 +104,4 @@ export class LoadRecord {
   of(host: HostName): readonly LoadSample[] {
     return this.#samples.get(host) ?? [];
   }
-
-  ofLink(link: string): readonly LoadSample[] {
-    return this.#links.get(link) ?? [];
-  }
-}
-
-/** `txBps` leaves the end that the link's ID names first, because either end may report the link. */
-export function linkSampleOf(at: string, { a, b, measured }: NetworkLink): LoadSample {
-  const { fromABps = null, fromBBps = null } = measured ?? {};
-  const [txBps, rxBps] = endName(a) < endName(b) ? [fromABps, fromBBps] : [fromBBps, fromABps];
-  return { at, cpuRatio: null, memoryRatio: null, rxBps, txBps };
-}
-
-export function hostSampleOf(
-  at: string,
-  { reach, figures }: HostObservation,
-  vms: readonly VmObservation[],
-): LoadSample {
-  if (reach.kind !== "up" || figures === null)
-    return { at, cpuRatio: null, memoryRatio: null, rxBps: null, txBps: null };
-  const { cpuUsedRatio, memoryMiB, memoryFreeMiB } = figures;
-  return {
-    at,
-    cpuRatio: cpuUsedRatio,
-    memoryRatio: memoryMiB === 0 ? null : 1 - memoryFreeMiB / memoryMiB,
-    rxBps: sumOf(vms.map(({ rxBps }) => rxBps)),
-    txBps: sumOf(vms.map(({ txBps }) => txBps)),
-  };
-}
-
-/** Null if no value is known. 0 for a host without VMs. */
-function sumOf(values: readonly (number | null)[]): number | null {
-  const known = values.filter((value) => value !== null);
-  return values.length > 0 && known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0);
 }

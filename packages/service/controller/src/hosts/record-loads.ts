@@ -1,7 +1,7 @@
 import { messageOf } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import type { Clock, LoadHistory, ServiceLog } from "@trunkline/ports";
-import { LoadAverages } from "./load-averages.ts";
+import type { ClosedSlot } from "./load-averages.ts";
 import type { LoadRecord } from "./load-record.ts";
 
 export interface LoadRecording {
@@ -17,13 +17,28 @@ export async function recordLoads(
   { clock, cluster, loads, history, log }: LoadRecording,
   signal: AbortSignal,
 ): Promise<void> {
-  const averages = new LoadAverages(history, (error) => {
-    log.warn(`could not store the load history of the last 15 minutes: ${messageOf(error)}`);
-  });
+  const store = async (slot: ClosedSlot | undefined): Promise<void> => {
+    try {
+      if (slot !== undefined) await history.add(slot.startMs, slot.loads);
+    } catch (error) {
+      log.warn(`could not store the load history of the last 15 minutes: ${messageOf(error)}`);
+    }
+  };
   const sample = (): Snapshot => {
     const snapshot = cluster.snapshot();
-    void averages.add(snapshot);
+    void loads.averages.add(snapshot, clock.timestamp()).then(store);
     return snapshot;
   };
   await loads.watch(clock, sample, signal);
+}
+
+/** Stores the part of the current slot that has passed, so that a restart of the controller loses no peak. */
+export async function storeOpenSlot({
+  clock,
+  loads,
+  history,
+}: Pick<LoadRecording, "clock" | "loads" | "history">): Promise<void> {
+  const slot = loads.averages.close(clock.timestamp(), true);
+  // A controller often stops because it has lost its store.
+  if (slot !== undefined) await history.add(slot.startMs, slot.loads).catch(() => undefined);
 }

@@ -64,6 +64,8 @@ export class Knowledge {
   testedPlaces: ReadonlyMap<VmId, readonly NetworkUser[]> | undefined;
   /** Why the disks of a host count as slow. Each measurement replaces the map. */
   slowDisks: ReadonlyMap<HostName, string> = new Map();
+  /** The mean time of the disk requests of each VM between its last two measurements. */
+  diskLatenciesMs: ReadonlyMap<VmId, number> = new Map();
   /** The network at its last regular reading, without VMs. */
   fabric: Fabric | undefined;
   readonly #clock: Clock;

@@ -131,6 +131,10 @@ export function defineInstruments(registry: Registry) {
     eventClients: gauge("trunkline_event_clients", "Clients of the event stream."),
   };
   for (const outcome of outcomes) instruments.moves.inc({ outcome }, 0);
+  // Prometheus finds no increase in a series that begins with its first event.
+  instruments.moveDuration.zero({ outcome: "completed" });
+  for (const phase of ["preparing", "emptying", "installing", "rebooting", "checking", "returning"])
+    instruments.hostUpdates.zero({ phase });
   return instruments;
 }
 

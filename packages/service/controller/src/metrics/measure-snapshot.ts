@@ -25,7 +25,7 @@ export function measureSnapshot(
 }
 
 /** Prefers current observations, then the running copy of a migrating VM. */
-function eachOnce(observations: readonly VmObservation[]): readonly VmObservation[] {
+export function eachOnce(observations: readonly VmObservation[]): readonly VmObservation[] {
   const rank = (vm: VmObservation): number => (vm.isLastSeen ? 0 : 2) + (vm.power === "running" ? 1 : 0);
   const byId = new Map<string, VmObservation>();
   for (const vm of observations) {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostName, moveId, vmId } from "@trunkline/model";
 import type { MoveReport, Snapshot, VmObservation } from "@trunkline/model";
 import { readExposition } from "./exposition.fixture.ts";
+import type { ClusterFacts } from "./cluster-metrics.ts";
 import { ServiceMetrics } from "./service-metrics.ts";
 import { metricsLimits } from "./limits.ts";
 
@@ -101,10 +102,31 @@ function feedAll(metrics: ServiceMetrics): void {
   metrics.leadChanged(true);
 }
 
+const figures = { cpuThreads: 8, cpuUsedRatio: 0.5, memoryMiB: 8, memoryFreeMiB: 4, memoryAssignedMiB: 2 };
+const clusterFacts = {
+  snapshot: {
+    hosts: [{ name: "h1", reach: { kind: "up" }, maintenance: "no", figures }],
+    vms: [{ ...vm(1, "h1"), cpuUsedRatio: 0.5, cpuWaitRatio: 0.1, memoryInUseMiB: 1, rxBps: 8, txBps: 8 }],
+  },
+  namesVms: true,
+  problems: {
+    problems: [{ kind: "vm-cut-off", severity: "critical" }],
+    verdicts: [{ subject: "network", state: "bad" }],
+  },
+  matrix: { networks: [{ label: "VLAN 10", cells: [{ host: "h1", state: "missing", vms: ["vm1"] }] }] },
+  reserve: { hosts: 1, spareMiB: -1 },
+  pools: [{ id: "h1/images", capacityBytes: 2, freeBytes: 1 }],
+  links: [
+    { link: "a--b", from: "a", to: "b", capacityBps: 8, otherBps: 1, migrationsBps: 1, peakBps: 2, migratedBytes: 0 },
+  ],
+  diskLatencyMsOf: () => 5,
+} as unknown as ClusterFacts;
+
 describe("the metrics page", () => {
   it("has a help text, type and unit for every metric, as Prometheus recommends", async () => {
     const metrics = newMetrics();
     feedAll(metrics);
+    metrics.cluster.measure(clusterFacts);
     const families = readExposition(await metrics.text());
     expect(families.length).toBeGreaterThan(20);
     const counts = new Set([
@@ -115,11 +137,22 @@ describe("the metrics page", () => {
       "hosts_by_standby",
       "vms",
       "vms_last_seen",
+      "problems",
+      "problems_by_severity",
+      "host_cpu_threads",
     ]);
-    const switches = new Set(["automation_paused", "controller_leads", "event_clients"]);
+    const switches = new Set([
+      "automation_paused",
+      "controller_leads",
+      "event_clients",
+      "verdict",
+      "host_state",
+      "network_state",
+    ]);
     const problems = families.flatMap(({ name, help, type, samples }) => {
       const bare = name.replace("trunkline_", "");
-      const hasUnit = /_(seconds|bytes|ratio|info)$/.test(name) || counts.has(bare) || switches.has(bare);
+      const hasUnit =
+        /_(seconds|bytes|bytes_per_second|ratio|info)$/.test(name) || counts.has(bare) || switches.has(bare);
       return [
         ...(name.startsWith("trunkline_") ? [] : [`${name}: foreign`]),
         ...(/^[A-Z].*[.]$|^1 while .*[.]$/.test(help) ? [] : [`${name}: no sentence: ${help}`]),
@@ -132,7 +165,7 @@ describe("the metrics page", () => {
     expect(new Set(families.map(({ name }) => name)).size).toBe(families.length);
   });
 
-  it("contains no VM, host or address in a label", async () => {
+  it("names no VM, host or address in the metrics of the service", async () => {
     const metrics = newMetrics();
     feedAll(metrics);
     const families = readExposition(await metrics.text());

@@ -2,11 +2,12 @@
  * Prometheus metrics of a service. Each service has its own registry, so that two services in one process remain
  * separate.
  *
- * Labels have a limited number of values and never contain a VM, host or address. Names follow
+ * Only the labels of `ClusterMetrics` name hosts, VMs and links. Names follow
  * https://prometheus.io/docs/practices/naming/.
  */
 import { Registry, collectDefaultMetrics } from "prom-client";
 import type { EnergyFigures, HostName, MoveReport, Snapshot, StandbyPhase, UpdatedHost } from "@trunkline/model";
+import { ClusterMetrics } from "./cluster-metrics.ts";
 import { defineInstruments, httpMethods } from "./instruments.ts";
 import type { Instruments } from "./instruments.ts";
 import { measureMove } from "./measure-move.ts";
@@ -31,6 +32,7 @@ export interface AnsweredRequest {
 export class ServiceMetrics {
   readonly contentType: string;
   readonly #register = new Registry();
+  readonly cluster = new ClusterMetrics(this.#register);
   readonly #instruments: Instruments;
   readonly #procedures = new Set<string>();
   readonly #routes = new Set<string>();
@@ -39,6 +41,9 @@ export class ServiceMetrics {
     this.#instruments = defineInstruments(this.#register);
     this.#instruments.buildInfo.set({ version: options.version, node: process.versions.node }, 1);
     if (options.ofProcess) collectDefaultMetrics({ register: this.#register });
+    // These gauges of prom-client have the suffix of a counter. The same names without it have their values by type.
+    for (const kind of ["handles", "requests", "resources"])
+      this.#register.removeSingleMetric(`nodejs_active_${kind}_total`);
     this.contentType = this.#register.contentType;
   }
 

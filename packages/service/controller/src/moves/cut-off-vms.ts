@@ -1,7 +1,6 @@
 /** Decides whether a migration has cut its VM off, asks such VMs again until they answer, and undoes optional migrations. */
 import { messageOf } from "@trunkline/model";
 import type { Asked, MoveReport, MoveRequest, Snapshot, VmId } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
 import type { Journal, ServiceLog } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -20,8 +19,9 @@ const limits = {
 } as const;
 
 /** The alarm, the ban of the target and the plans all follow this answer. */
-export const hasCutOff = (report: MoveReport | null): report is MoveReport & { readonly reached: false } =>
-  report?.reached === false;
+export const hasCutOff = <Report extends Pick<MoveReport, "reached">>(
+  report: Report | null,
+): report is Report & { readonly reached: false } => report?.reached === false;
 
 /** True for load balancing and standby, which take no risks. */
 export const isOptionalMove = ({ origin, isOptional, undoes }: Asked): boolean =>
@@ -53,7 +53,7 @@ export async function isStillCutOff(
 
 export interface CutOffVmsOptions {
   readonly world: InformedWorld;
-  readonly store: { readonly journal: CorrectedJournal };
+  readonly store: { readonly journal: CorrectedJournal & Pick<Journal, "summaries" | "findMove"> };
   readonly snapshot: () => Pick<Snapshot, "vms">;
   readonly log: Pick<ServiceLog, "warn">;
   readonly moveBack: (request: MoveRequest) => Promise<void>;
@@ -70,8 +70,12 @@ export class CutOffVms {
 
   async start(stopped: AbortSignal): Promise<void> {
     this.#stopped = stopped;
-    const moves = await this.#options.store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
-    for (const { request, report } of moves.toReversed()) if (report !== null) this.note(report, request);
+    const { journal } = this.#options.store;
+    const verified = (await journal.summaries()).filter(({ report }) => report?.reached !== undefined);
+    for (const { request, report } of new Map(verified.toReversed().map((move) => [move.request.vm, move])).values()) {
+      const move = hasCutOff(report) || request.isTrial === true ? await journal.findMove(request.id) : undefined;
+      if (move !== undefined && move.report !== null) this.note(move.report, move.request);
+    }
   }
 
   note(report: MoveReport, request: MoveRequest): void {

@@ -90,7 +90,13 @@ it("a controller asks a VM that is cut off with growing pauses, until it answers
   const snapshot = () => ({ vms: [{ id: "1", host: target }] }) as unknown as Snapshot;
   await new CutOffVms({
     world,
-    store: { journal },
+    store: {
+      journal: {
+        ...journal,
+        summaries: async () => await journal.pageMoves({ limit: 1 }),
+        findMove: async () => (await journal.pageMoves({ limit: 1 }))[0],
+      },
+    },
     snapshot,
     log: { warn: () => undefined },
     moveBack: async () => undefined,

@@ -289,6 +289,7 @@ const emptyJournal = {
   addMove: async () => undefined,
   amend: async () => undefined,
   pageMoves: async () => [],
+  summaries: async () => [],
   addEffect: async () => undefined,
   addReport: async () => undefined,
   listMoves: async () => [],

@@ -8,8 +8,8 @@
  */
 import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import { hasTrafficRoutes } from "@trunkline/scheduler";
-import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
-import type { Fabric } from "@trunkline/fabric";
+import { emptyFabric, indexFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
+import type { Fabric, ReservedVlans } from "@trunkline/fabric";
 import { countText, durationText, isInStandby, messageOf, notChecked, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -28,6 +28,8 @@ import type { NetworkReading } from "./network-health.ts";
 import { networkMatrix, withNodes } from "./network-matrix.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
+import { reservedVlans } from "./reserved-vlans.ts";
+import type { DefinedVms } from "./reserved-vlans.ts";
 import { KnownNetwork } from "./known-network.ts";
 import type { NetworkReadings, ObservedCluster } from "./known-network.ts";
 import { managedReadings, sharedLimits, msSince } from "@trunkline/ports";
@@ -44,6 +46,8 @@ export interface FabricAccessOptions {
   readonly world: InformedWorld;
   readonly cluster: Pick<ClusterPlane, "snapshot"> & ObservedCluster;
   readonly log: ServiceLog;
+  /** Reads the stored definitions. Absent: none is known. */
+  readonly readStored?: () => Promise<DefinedVms["storedOf"]>;
 }
 
 interface View {
@@ -68,6 +72,15 @@ export class FabricAccess implements FabricPlane {
 
   async current(signal?: AbortSignal): Promise<FabricAnswer> {
     return this.#viewOf(await this.known.current(signal)).reading;
+  }
+
+  async reserved(signal?: AbortSignal): Promise<ReservedVlans> {
+    const { cluster, readStored } = this.#options;
+    // The network must stay visible while the store fails.
+    const storedOf = (await readStored?.().catch(() => undefined)) ?? (() => undefined);
+    const { readings, reading, health } = this.#viewOf(await this.known.current(signal));
+    const defined = { snapshot: cluster.own(), hosts: readings.hosts, running: readings.vms.placed, storedOf };
+    return reservedVlans(health?.index ?? indexFabric(reading.fabric), defined);
   }
 
   async health(): Promise<NetworkHealth> {

@@ -4,7 +4,7 @@
  */
 import type { Fabric } from "@trunkline/fabric";
 import { networkLinks } from "@trunkline/fabric";
-import type { NetworkLink, Snapshot } from "@trunkline/model";
+import type { MoveReport, MoveRequest, NetworkLink, Snapshot } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
 import { repeat, unlessAborted } from "@trunkline/ports";
 import type { InformedWorld } from "../knowledge/knowledge.ts";
@@ -18,6 +18,8 @@ import { Signal } from "../concurrency/signal.ts";
 import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
 import { hostCards } from "./measurements.ts";
 import { untilSilent } from "../knowledge/silent-hosts.ts";
+import { copyStepMs } from "./link-points.ts";
+import { LinkRecord } from "./link-record.ts";
 import { MigrationTraffic } from "./migration-traffic.ts";
 
 const limits = {
@@ -40,6 +42,8 @@ export class NetworkLoop {
   /** Emits after each regular reading. */
   readonly observed = new Signal<SwitchesRead | undefined>();
   readonly migrations = new MigrationTraffic();
+  readonly record = new LinkRecord(this.migrations);
+  readonly #history: Store["loads"];
   readonly #world: InformedWorld;
   readonly #meter: PortMeter;
   readonly #abortController = new AbortController();
@@ -47,11 +51,13 @@ export class NetworkLoop {
   #switches: SwitchesRead | undefined;
   #document: Fabric | undefined;
   #cycles: Promise<void> | undefined;
+  #sampling: Promise<void> | undefined;
 
   constructor(world: InformedWorld, store: Store) {
     this.readings = new StoredReadings(world, store);
     this.#world = untilSilent(world);
-    this.#meter = new PortMeter(this.#world);
+    this.#meter = new PortMeter(this.#world, (loads) => this.record.add(loads));
+    this.#history = store.loads;
   }
 
   /** Links of the network. Returns the same array until the next reading, and undefined before the first one. */
@@ -76,6 +82,7 @@ export class NetworkLoop {
       await this.readAgain();
       await this.readings.prune();
       await this.readings.save();
+      await this.#storeCurves(this.#nowMs());
     };
     void repeat(async () => await this.#readCards(snapshot()), {
       clock: this.#world.clock,
@@ -94,7 +101,19 @@ export class NetworkLoop {
 
   async stop(): Promise<void> {
     this.#abortController.abort();
-    await this.#cycles;
+    await Promise.all([this.#cycles, this.#sampling]);
+    // A command reads no counters, so its charts would lack the other traffic.
+    if (this.#cycles !== undefined) await this.#storeCurves(Infinity).catch(() => undefined);
+  }
+
+  /** @param bytes all bytes since the start of the copy. */
+  noteProgress(request: MoveRequest, bytes: number, elapsedMs: number): void {
+    this.migrations.note(request, { atMs: this.#nowMs(), bytes }, elapsedMs);
+    if (this.#cycles !== undefined) this.#sampling ??= this.#sampleCopies().finally(() => (this.#sampling = undefined));
+  }
+
+  noteEnd({ moveId, measured }: MoveReport): void {
+    this.migrations.end(moveId, measured?.bytesSent, this.#nowMs());
   }
 
   /**
@@ -118,7 +137,32 @@ export class NetworkLoop {
     });
     this.#world.knowledge.fabric = fabric;
     this.#links = this.migrations.addTo(networkLinks(fabric), fabric, Date.parse(readAt));
+    this.record.follow(this.#links, Date.parse(readAt));
     this.#switches = { reading, readAt };
+  }
+
+  #nowMs(): number {
+    return Date.parse(this.#world.clock.timestamp());
+  }
+
+  /** Reads the counters on the paths of running copies more often, because most copies end between two readings. */
+  async #sampleCopies(): Promise<void> {
+    const [{ clock }, { signal }] = [this.#world, this.#abortController];
+    let devices = this.record.busyDevices(this.#nowMs());
+    while (devices.size > 0 && !signal.aborted) {
+      const bounded = AbortSignal.any([signal, clock.deadline(limits.networkPollMs)]);
+      await unlessAborted(this.#meter.sample(devices, bounded), bounded).catch(() => undefined);
+      const hasSlept = await clock.sleep(copyStepMs, signal).then(
+        () => true,
+        () => false,
+      );
+      devices = hasSlept ? this.record.busyDevices(this.#nowMs()) : new Set();
+    }
+  }
+
+  async #storeCurves(nowMs: number): Promise<void> {
+    for (const move of this.record.takeFinished(nowMs))
+      await this.#history.putCurves(move, this.record.curvesOf(move) ?? []);
   }
 
   /** Omits hosts whose cables and migration network the inventory describes. */

@@ -10,8 +10,22 @@ import type {
 import type { World, Counted } from "@trunkline/ports";
 import { loadsBetween } from "@trunkline/ports";
 
-interface DeviceLoads {
+const limits = {
+  /** Minimum time between two readings for the history. A shorter one gives no usable rate. */
+  shortestMs: 1_000,
+  /**
+   * The counters belong to an unknown moment between question and answer. Two readings must be this many times as far
+   * apart, because a slow answer would show a peak that never was.
+   */
+  answerTimes: 20,
+  /** A time that is long enough in any case, just below that between the regular readings. */
+  longestMs: 14_000,
+} as const;
+
+export interface DeviceLoads {
   readonly device: string;
+  /** The counters can be read at any time, unlike those of a physical switch. */
+  readonly isLive?: boolean | undefined;
   readonly at: string;
   readonly since?: string | undefined;
   readonly loads: readonly PortLoad[];
@@ -23,9 +37,20 @@ export type LoadOfLink = (link: Pick<InventoryLink, "a" | "b">) => MeasuredLoad 
 export class PortMeter {
   readonly #world: World;
   readonly #counted = new Map<string, Counted>();
+  /** Like `#counted`, but also with the readings of `sample`. */
+  readonly #sampled = new Map<string, Counted & { readonly answerMs: number }>();
+  readonly #onLoads: (loads: DeviceLoads) => void;
 
-  constructor(world: World) {
+  /** @param onLoads gets the loads of a device since its last reading of either kind. */
+  constructor(world: World, onLoads: (loads: DeviceLoads) => void = () => undefined) {
     this.#world = world;
+    this.#onLoads = onLoads;
+  }
+
+  /** Reads some devices between the regular readings, whose results do not change by this. Never rejects. */
+  async sample(devices: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+    const readers = [...this.#readers()].filter(([device]) => devices.has(device));
+    await Promise.allSettled(readers.map(async ([device, reader]) => await this.#read(device, reader, signal)));
   }
 
   /**
@@ -34,36 +59,59 @@ export class PortMeter {
    */
   async observe(signal: AbortSignal): Promise<LoadOfLink> {
     const world = this.#world;
-    const switches = world.virtualSwitches();
-    const switched = new Set(switches.map(({ name }) => name));
+    const switched = new Set(world.virtualSwitches().map(({ name }) => name));
     const found = await Promise.all([
-      ...switches.map(async (device) => await this.#count(device.name, async () => await device.counters(signal))),
-      ...world.inventory.hosts.map(async ({ name }) => {
-        const reader = switched.has(name) ? undefined : world.network(name);
-        return reader && (await this.#count(name, async () => await reader.counters(signal)));
-      }),
+      ...[...this.#readers()].map(async ([device, reader]) => await this.#count(device, reader, signal)),
       ...(world.physicalSwitches?.() ?? []).map(async (device): Promise<DeviceLoads | undefined> => {
         const { name, readAt, loads, loadsSince } = await device.status(signal);
-        return readAt === null || switched.has(name)
-          ? undefined
-          : { device: name, at: readAt, since: loadsSince, loads };
+        if (readAt === null || switched.has(name)) return undefined;
+        const read = { device: name, at: readAt, since: loadsSince, loads };
+        this.#onLoads(read);
+        return read;
       }),
     ]);
     return loadOfLink(found.flatMap((one) => one ?? []));
   }
 
-  async #count(device: string, ask: () => Promise<readonly PhysicalPortCounters[]>): Promise<DeviceLoads | undefined> {
-    const { clock } = this.#world;
+  #readers(): ReadonlyMap<string, CounterReader> {
+    const world = this.#world;
+    const readers = new Map<string, CounterReader>(world.virtualSwitches().map((device) => [device.name, device]));
+    for (const { name } of world.inventory.hosts) {
+      const reader = readers.has(name) ? undefined : world.network(name);
+      if (reader !== undefined) readers.set(name, reader);
+    }
+    return readers;
+  }
+
+  async #count(device: string, reader: CounterReader, signal: AbortSignal): Promise<DeviceLoads | undefined> {
     const before = this.#counted.get(device);
     this.#counted.delete(device);
     try {
-      const now = { counters: await ask(), atMs: clock.nowMs(), at: clock.timestamp() };
+      const now = await this.#read(device, reader, signal);
       this.#counted.set(device, now);
       return before && { device, at: now.at, since: before.at, loads: loadsBetween(before, now) };
     } catch {
+      this.#sampled.delete(device);
       return undefined;
     }
   }
+
+  async #read(device: string, reader: CounterReader, signal: AbortSignal): Promise<Counted & { readonly at: string }> {
+    const { clock } = this.#world;
+    const askedMs = clock.nowMs();
+    const now = { counters: await reader.counters(signal), atMs: clock.nowMs(), at: clock.timestamp() };
+    const [before, answerMs] = [this.#sampled.get(device), now.atMs - askedMs];
+    const exactMs = Math.min(limits.longestMs, limits.answerTimes * Math.max(answerMs, before?.answerMs ?? 0));
+    if (before !== undefined && now.atMs - before.atMs < Math.max(limits.shortestMs, exactMs)) return now;
+    this.#sampled.set(device, { ...now, answerMs });
+    if (before !== undefined)
+      this.#onLoads({ device, isLive: true, at: now.at, since: before.at, loads: loadsBetween(before, now) });
+    return now;
+  }
+}
+
+interface CounterReader {
+  counters(signal: AbortSignal): Promise<readonly PhysicalPortCounters[]>;
 }
 
 /** If both ends measure the same direction, the later reading counts. */

@@ -2,7 +2,7 @@
  * Interface of the controller for the HTTP API, the command line and tests. Errors are TrunklineErrors with the codes
  * of model/errors.ts and leave no partial changes.
  */
-import type { Fabric, Finding, Observation, PortVlans, FabricIndex } from "@trunkline/fabric";
+import type { Fabric, Finding, Observation, PortVlans, FabricIndex, ReservedVlans } from "@trunkline/fabric";
 import type {
   Accuracy,
   Alarm,
@@ -32,6 +32,8 @@ import type {
   InventoryHost,
   LastSeenVm,
   LeaseSetup,
+  LinkCurve,
+  LinkPoint,
   LoadSample,
   MaintenanceVms,
   MoveId,
@@ -41,6 +43,7 @@ import type {
   NetworkMatrix,
   OnFailure,
   PoolStatus,
+  PortRef,
   PowerAutomation,
   PowerOverview,
   Prediction,
@@ -57,6 +60,7 @@ import type {
   StandbyPreview,
   StatusVerdict,
   SwitchStatus,
+  TimedLoad,
   TrafficStatus,
   VmAudit,
   VmId,
@@ -65,7 +69,7 @@ import type {
   VmTraffic,
   WaitReason,
 } from "@trunkline/model";
-import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
+import type { JournalMove, LoadSubject, MovePage, TransferProgress, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
 import type { DrillPlane } from "./drill-plane.ts";
 import type { StoragePlane } from "./storage-plane.ts";
@@ -443,6 +447,8 @@ export interface FabricPlane {
   readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
   /** Returns the same from the last reading. Only a process without the regular readings reads the network. */
   current(signal: AbortSignal): Promise<FabricAnswer>;
+  /** The VLANs that stopped VMs and failovers need, in addition to those of `current`. */
+  reserved(signal: AbortSignal): Promise<ReservedVlans>;
   /** Checks the result of `current`. Never rejects. */
   health(): Promise<NetworkHealth>;
   /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
@@ -474,8 +480,13 @@ export interface AutomationPlane {
 /** Samples of the last hour, oldest first. */
 export interface LoadPlane {
   of(host: HostName): readonly LoadSample[];
-  /** `txBps` leaves the end that the ID names first. */
-  ofLink(link: string): readonly LoadSample[];
+  readonly links: {
+    /** The direction that leaves the given end. */
+    pointsOf(link: string, from: PortRef, nowMs: number): readonly LinkPoint[];
+    curvesOf(move: MoveId): readonly LinkCurve[] | undefined;
+  };
+  /** The slot of 15 minutes that is not stored yet. */
+  readonly averages: { openSlotOf(subject: LoadSubject, now: string): TimedLoad | undefined };
   readonly vms: { of(vm: VmId): readonly LoadSample[] };
 }
 

@@ -8,13 +8,15 @@ import type { World } from "@trunkline/ports";
 const limits = {
   /** Interval between writes of the power record: about 60 kB for 28 days. */
   powerLedgerMs: 900_000,
+  /** A longer delay of a reading is a gap, because the load and the standby of the hosts are unknown meanwhile. */
+  lateMs: 900_000,
   wattsAskedAtOnce: 16,
   /** Days whose savings are kept. */
   days: 31,
 } as const;
 
 export class EnergyMeter {
-  readonly #usual: PowerFigures;
+  readonly #usual: PowerFigures & { readonly intervalMs: number };
   readonly #since: string;
   /** Measured watts divided by the watts of the model. */
   readonly #factors = new Map<HostName, number>();
@@ -22,14 +24,18 @@ export class EnergyMeter {
   readonly #savedWhByHost: Map<HostName, number>;
   #usedJ: number;
   #savedJ: number;
+  #gapMs: number;
+  #readAt: string | undefined;
   #readMs: number | undefined;
   #writtenMs = Number.NEGATIVE_INFINITY;
   #turn = 0;
 
-  constructor(usual: PowerFigures, since: string, before?: EnergyFigures) {
+  constructor(usual: PowerFigures & { readonly intervalMs: number }, since: string, before?: EnergyFigures) {
     this.#usual = usual;
     this.#since = since;
     this.#usedJ = (before?.usedWh ?? 0) * joulesPerWh;
+    this.#gapMs = before?.gapMs ?? 0;
+    this.#readAt = before?.readAt;
     this.#savedJ = (before?.savedWh ?? 0) * joulesPerWh;
     this.#savedWhByDay = new Map(before?.savedByDay?.map(({ day, savedWh }) => [day, savedWh]));
     this.#savedWhByHost = new Map(before?.savedByHost?.map(({ host, savedWh }) => [host, savedWh]));
@@ -38,6 +44,8 @@ export class EnergyMeter {
   figures(): EnergyFigures {
     return {
       since: this.#since,
+      readAt: this.#readAt,
+      gapMs: this.#gapMs,
       usedWh: this.#usedJ / joulesPerWh,
       savedWh: this.#savedJ / joulesPerWh,
       savedByDay: [...this.#savedWhByDay].map(([day, savedWh]) => ({ day, savedWh })),
@@ -83,14 +91,20 @@ export class EnergyMeter {
   ): Promise<void> {
     await this.#measure(world, snapshot, signal);
     const atMs = world.clock.nowMs();
-    const passedS = Math.min(limits.powerLedgerMs, atMs - (this.#readMs ?? atMs)) / 1_000;
-    this.#readMs = atMs;
+    const at = world.clock.timestamp();
+    const passedMs = atMs - (this.#readMs ?? -Infinity);
+    const isGap = passedMs > this.#usual.intervalMs + limits.lateMs;
+    // The time of day also spans the time in which no controller ran.
+    if (isGap) this.#gapMs += Math.max(0, Date.parse(at) - Date.parse(this.#readAt ?? at));
+    const passedS = isGap ? 0 : passedMs / 1_000;
+    [this.#readMs, this.#readAt] = [atMs, at];
     for (const host of snapshot.hosts) {
       const standby = standbyOf(host.name);
       const figures = this.figuresOf(host, standby);
       const isAsleep = standby?.phase === "asleep";
       this.#usedJ += passedS * (isAsleep ? figures.asleepWatts : wattsOf(figures, busyRatio(host)));
-      if (isAsleep) this.#addSaving(host.name, snapshot.takenAt, passedS * (figures.idleWatts - figures.asleepWatts));
+      if (isAsleep && !isGap)
+        this.#addSaving(host.name, snapshot.takenAt, passedS * (figures.idleWatts - figures.asleepWatts));
     }
   }
 

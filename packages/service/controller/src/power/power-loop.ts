@@ -46,8 +46,6 @@ import type { BalanceSettings } from "../balance/balance-loop.ts";
 
 const limits = {
   powerRetryMs: 3_600_000,
-  /** Ten automatic plans with the default number of migrations. */
-  recentMoves: 100,
 } as const;
 
 export interface PowerLoopOptions {
@@ -233,7 +231,7 @@ export class PowerLoop {
   /** Returns the hosts to which load balancing has just brought a VM. Standby would often send it straight back. */
   async #justBalanced(): Promise<readonly (readonly [HostName, string])[]> {
     const { store, world, policy, snapshot } = this.#options;
-    const recent = await store.journal.pageMoves({ isOver: true, limit: limits.recentMoves });
+    const recent = await store.journal.summaries();
     const balanced = recent.filter(({ request }) => request.asked.origin === "drs");
     const resting = vmsInCooldown(balanced, momentOf(world.clock), policy?.restMs);
     return snapshot().vms.flatMap(({ id, name, host, power }) =>

@@ -1,4 +1,4 @@
-/** Deletes finished tasks and old entries of the audit log once a day, if the configuration asks for it. */
+/** Deletes the details of migrations, finished tasks and old entries of the audit log once a day, as configured. */
 import { countText, evacuationTaskId, messageOf, taskId } from "@trunkline/model";
 import type { HostRecord, MoveId, UpdateRun } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
@@ -9,6 +9,7 @@ const dayMs = 86_400_000;
 /** Days to keep each kind of history. 0: for ever. */
 export interface RetentionSettings {
   readonly taskDays: number;
+  readonly detailDays?: number;
   readonly auditDays: number;
 }
 
@@ -24,11 +25,13 @@ export async function applyRetention(
   { store, clock, log, settings }: RetentionOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const { taskDays = 0, auditDays = 0 } = settings ?? {};
+  const { taskDays = 0, detailDays = 0, auditDays = 0 } = settings ?? {};
   const ago = (days: number): string => new Date(Date.parse(clock.timestamp()) - days * dayMs).toISOString();
   const prune = async (): Promise<void> => {
     // Also completes the chain of hashes, so it runs without a retention time, too.
     while (!signal.aborted && (await store.audit.tidy(auditDays === 0 ? null : ago(auditDays))));
+    if (detailDays > 0 && !signal.aborted)
+      await store.tasks.pruneDetails(ago(detailDays), await neededHistory(store), signal);
     if (taskDays === 0 || signal.aborted) return;
     const deleted = await store.tasks.prune(ago(taskDays), await neededHistory(store), signal);
     if (deleted > 0)

@@ -4,7 +4,7 @@
  * Trunkline records its own starts, migrations and restarts with their reason. Starts by other programs are found in the
  * events of the hosts. For VMs that ran before, the hosts report the start time of the VM's process.
  */
-import { messageOf } from "@trunkline/model";
+import { keptPlaces, messageOf } from "@trunkline/model";
 import type {
   ClusterEvent,
   HostName,
@@ -22,7 +22,7 @@ import { askHosts } from "../facts/ask-hosts.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 const limits = {
-  places: 20,
+  places: keptPlaces,
   /** A start by Trunkline and the event that reports it are at most this far apart. */
   sameStartMs: 120_000,
   /** Interval between queries for start times. Each host is asked once, and again after it was unreachable. */

@@ -38,6 +38,8 @@ export function loadHistorySuite(create: NewDatabase): void {
       memoryRatio: 0.5,
       rxBps: 2e6,
       txBps: 0,
+      cpuWaitRatio: null,
+      diskLatencyMs: null,
     });
     expect(week?.at(-1)).toMatchObject({ at: "1970-02-09T22:00:00.000Z", cpuRatio: 1 });
     expect(week?.[0]).toMatchObject({ at: "1970-02-02T22:00:00.000Z", cpuRatio: 0.3 });
@@ -82,6 +84,41 @@ export function loadHistorySuite(create: NewDatabase): void {
         await loads.add(day * dayMs + hours * hourMs, [{ ...load(hours < 7 ? 0.1 : 0.9), of: { vm } }]);
     const found = await loads.lastTime(8 * dayMs + 6.5 * hourMs, hourMs);
     expect(found.get(vm)).toMatchObject({ before: 0.1, next: 0.9, of: "day" });
+  });
+
+  it("keeps the peak of a link with the part of its migrations in every span, also across a restart", async () => {
+    const { loads } = opened.store;
+    const link = { link: "h1/up0--sw/p1" };
+    const slot = (peakBps: number, atPeakBps: number, bytes: number): LoadAverage => ({
+      ...load(null),
+      of: link,
+      txBps: 1e9,
+      peak: { cpuRatio: null, memoryRatio: null, rxBps: 2e6, txBps: peakBps },
+      migrated: { rxBps: { bytes: 0, atPeakBps: 0 }, txBps: { bytes, atPeakBps } },
+    });
+    await loads.add(0, [slot(390e9, 300e9, 5e12)]);
+    await loads.add(0, [slot(2e9, 1e9, 1e9)]);
+    // The migrations are faster here, but the link is less full. No controller runs at the end of the longer slots.
+    await loads.add(slotMs, [slot(380e9, 370e9, 1e9)]);
+    const peak = { txBps: 1e9, peak: { txBps: 390e9 } };
+    expect(await loads.of(link, "day", hourMs)).toMatchObject([
+      { ...peak, migrated: { txBps: { bytes: 5_001e9, atPeakBps: 300e9 } } },
+      { peak: { txBps: 380e9 } },
+    ]);
+    for (const span of ["week", "month"] as const)
+      expect(await loads.of(link, span, dayMs)).toMatchObject([
+        { ...peak, migrated: { txBps: { bytes: 5_002e9, atPeakBps: 300e9 } } },
+      ]);
+  });
+
+  it("keeps the CPU wait and the disk latency of a VM with their peaks", async () => {
+    const of = { vm: vmId("1".repeat(32)) };
+    const waits = (cpuWaitRatio: number, diskLatencyMs: number) => ({ ...load(0.5), of, cpuWaitRatio, diskLatencyMs });
+    await opened.store.loads.add(0, [{ ...waits(0.1, 2), peak: waits(0.5, 80) }]);
+    await opened.store.loads.add(slotMs, [{ ...waits(0.3, 4), peak: waits(0.4, 9) }]);
+    expect(await opened.store.loads.of(of, "month", hourMs)).toMatchObject([
+      { cpuWaitRatio: 0.2, diskLatencyMs: 3, peak: { cpuWaitRatio: 0.5, diskLatencyMs: 80 } },
+    ]);
   });
 
   it("omits unknown values, and returns nothing for an unknown host", async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { initialState } from "@trunkline/migration";
-import { batchId, hostName, moveId, newTask, taskOfBatch } from "@trunkline/model";
+import { assert, batchId, hostName, moveId, newTask, taskOfBatch } from "@trunkline/model";
 import type { Batch, TaskFields } from "@trunkline/model";
 import { diskMoveOf, reportFor, requestOf } from "../sqlite/store.fixture.ts";
 import { eachWithStore } from "./database.fixture.ts";
@@ -75,6 +75,56 @@ export function tasksSuite(create: NewDatabase): void {
     await intents.putHostRecord({ host: hostName("h1"), holds: [] }, { tasks: [taskOf("evacuation:1")], events: [] });
     expect(await opened.store.tasks.open()).toMatchObject([{ id: "batch:b" }, { id: "evacuation:1" }]);
     expect(await events.since(0, 9)).toMatchObject([{ event: { kind: "batch" } }]);
+  });
+
+  it("keeps the summaries of migrations and disk moves current", async () => {
+    const { journal, tasks, disks } = opened.store;
+    const outcomes = async () =>
+      (await journal.summaries()).map(({ request, report }) => [request.id, report?.reached]);
+    for (const id of ["a", "b", "open"]) await add(id);
+    await end("b");
+    expect(await outcomes()).toEqual([["b", undefined]]);
+    expect(await journal.summaries()).toBe(await journal.summaries());
+    await end("a");
+    await journal.addReport(moveId("b"), { ...reportFor(requestOf("b")), reached: false });
+    expect(await outcomes()).toEqual([
+      ["b", false],
+      ["a", undefined],
+    ]);
+    await tasks.prune(future, ({ id }) => id === "move:a", never);
+    expect(await outcomes()).toEqual([["a", undefined]]);
+    expect(await disks.summaries()).toEqual([]);
+    await disks.putMove(diskMoveOf("d"));
+    expect(await disks.summaries()).toMatchObject([{ request: { id: "d" } }]);
+  });
+
+  it("reduces old migrations that nothing needs to their summary", async () => {
+    const { journal, tasks, loads } = opened.store;
+    const [passed, warning] = (["pass", "warn"] as const).map(
+      (severity) => ({ rule: "runs-once", severity, subject: "web", message: "text" }) as const,
+    );
+    assert(passed !== undefined && warning !== undefined, "two checks");
+    const choice = { why: "best", others: [{ host: hostName("h3"), canTake: true, why: [] }] };
+    const curves = [{ link: "a--b", from: "a", to: "b", capacityBps: null, points: [] }];
+    for (const id of ["old", "needed", "open"]) await add(id);
+    for (const id of ["old", "needed"]) {
+      await end(id);
+      await journal.addReport(moveId(id), { ...reportFor(requestOf(id)), checks: [passed, warning], choice });
+      await loads.putCurves(moveId(id), curves);
+    }
+    expect(await tasks.pruneDetails(longAgo, () => false, never)).toBe(0);
+    expect(await tasks.pruneDetails(future, ({ id }) => id === "move:needed", never)).toBe(1);
+    expect((await journal.findMove(moveId("old")))?.report).toEqual({
+      ...reportFor(requestOf("old")),
+      checks: [warning],
+      choice: { why: "best", others: [] },
+      isSummary: true,
+    });
+    expect([await journal.transitions(moveId("old")), await loads.curvesOf(moveId("old"))]).toEqual([[], undefined]);
+    expect(await tasks.find(["move:old"])).toHaveLength(1);
+    expect((await journal.findMove(moveId("needed")))?.report?.checks).toHaveLength(2);
+    expect(await loads.curvesOf(moveId("needed"))).toEqual(curves);
+    expect(await tasks.pruneDetails(future, ({ id }) => id === "move:needed", never)).toBe(0);
   });
 
   it("prunes only ended history that is old and not needed, also records without a task", async () => {

@@ -13,6 +13,7 @@ const limits = {
 const keys = {
   move: ["sequence"],
   transition: ["sequence"],
+  move_detail: ["move"],
   event: ["sequence"],
   host: ["name"],
   automation: ["id"],

@@ -3,16 +3,18 @@ import { isDiskMoveOver } from "@trunkline/migration";
 import { TrunklineError, taskOfDiskMove } from "@trunkline/model";
 import type { ClusterEvent, DiskLeftover, MoveId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { DiskRecords, JournalDiskMove, MovePage } from "@trunkline/ports";
+import type { DiskMoveSummary, DiskRecords, JournalDiskMove, MovePage } from "@trunkline/ports";
 import { run } from "./access.ts";
 import type { Access } from "./access.ts";
 import type { SqlEventLog } from "./event-log.ts";
 import { JsonTable } from "./json-table.ts";
 import { replace } from "./replace.ts";
+import { Summaries } from "./summaries.ts";
 import { sqlOf } from "./tables.ts";
 import { putTask } from "./tasks.ts";
 
 export class SqlDiskRecords implements DiskRecords {
+  readonly newest: Summaries<DiskMoveSummary>;
   readonly #access: Access;
   readonly #events: SqlEventLog;
   readonly #leftovers: JsonTable<DiskLeftover>;
@@ -21,6 +23,16 @@ export class SqlDiskRecords implements DiskRecords {
     this.#access = access;
     this.#events = events;
     this.#leftovers = new JsonTable(access, "disk_leftover", "id", "leftover");
+    this.newest = new Summaries(!access.readOnly, async (ids) => {
+      const query = sqlOf.selectFrom("disk_move").select(["id", "sequence", "record"]).orderBy("sequence", "desc");
+      const rows = await access.all(
+        ids === undefined ? query.limit(sharedLimits.journalRows) : query.where("id", "in", ids),
+      );
+      return rows.map((row) => {
+        const { request, state, changedAt } = moveIn(row);
+        return { id: row.id, sequence: row.sequence, summary: { request, state, changedAt } };
+      });
+    });
   }
 
   async putMove(move: JournalDiskMove): Promise<void> {
@@ -33,11 +45,14 @@ export class SqlDiskRecords implements DiskRecords {
       is_over: Number(isDiskMoveOver(state)),
       record: JSON.stringify(move),
     };
-    await this.#events.write(function* (log) {
+    const write = this.#events.write(function* (log) {
       yield* run(replace("disk_move", ["id"], row), putTask(taskOfDiskMove(move), "keep"));
       yield* log(eventOf(move), move.changedAt);
     });
+    await this.newest.after(write, request.id);
   }
+
+  summaries = async (): Promise<readonly DiskMoveSummary[]> => await this.newest.all();
 
   async findMove(id: MoveId): Promise<JournalDiskMove | undefined> {
     const [row] = await this.#access.all(sqlOf.selectFrom("disk_move").select("record").where("id", "=", id));

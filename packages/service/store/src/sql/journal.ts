@@ -8,11 +8,13 @@ import { isOver } from "@trunkline/migration";
 import type { MoveEvent, MoveState } from "@trunkline/migration";
 import { TrunklineError, assert, taskOfMove } from "@trunkline/model";
 import type { CarriedDescriptions, ClusterEvent, LinkEffect, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
-import type { Journal, JournalMove, MovePage, Transition } from "@trunkline/ports";
+import type { Journal, JournalMove, MovePage, MoveSummary, Transition } from "@trunkline/ports";
 import { first, run } from "./access.ts";
 import type { Access, Steps } from "./access.ts";
 import type { SqlEventLog } from "./event-log.ts";
 import { JsonTable } from "./json-table.ts";
+import { Summaries } from "./summaries.ts";
+import type { SummaryRow } from "./summaries.ts";
 import { sqlOf } from "./tables.ts";
 import type { Tables } from "./tables.ts";
 import { sharedLimits } from "@trunkline/ports";
@@ -22,6 +24,7 @@ type MoveRow = Selectable<Tables["move"]>;
 
 export class SqlJournal implements Journal {
   readonly readOnly: boolean;
+  readonly finished: Summaries<MoveSummary>;
   readonly #access: Access;
   readonly #events: SqlEventLog;
   readonly #carried: JsonTable<CarriedDescriptions>;
@@ -33,11 +36,12 @@ export class SqlJournal implements Journal {
     this.#events = events;
     this.#carried = new JsonTable(access, "carried_description", "move", "descriptions");
     this.#close = close;
+    this.finished = new Summaries(!access.readOnly, async (ids) => await this.#readSummaries(ids));
   }
 
   async addMove(request: MoveRequest, state: MoveState): Promise<void> {
     const at = this.#access.clock.timestamp();
-    await this.#events.write(function* (log) {
+    await this.#write(request.id, function* (log) {
       yield* run(
         sqlOf.insertInto("move").values({
           id: request.id,
@@ -48,6 +52,7 @@ export class SqlJournal implements Journal {
           changed_at: at,
           report: null,
         }),
+        sqlOf.insertInto("move_detail").values({ move: request.id, curves: null }),
       );
       yield* run(transition(request.id, null, state, at));
       yield* run(taskOf({ request, state, createdAt: at, changedAt: at, report: null }));
@@ -58,7 +63,7 @@ export class SqlJournal implements Journal {
   async amend(id: MoveId, request: MoveRequest): Promise<void> {
     assert(request.id === id, `move ${id} cannot become move ${request.id}`);
     const at = this.#access.clock.timestamp();
-    await this.#events.write(function* (log) {
+    await this.#write(id, function* (log) {
       const move = yield* moveOf(id);
       const { state } = move;
       if (state.phase !== "queued")
@@ -79,7 +84,7 @@ export class SqlJournal implements Journal {
 
   async append(id: MoveId, event: MoveEvent, state: MoveState): Promise<void> {
     const at = this.#access.clock.timestamp();
-    await this.#events.write(function* (log) {
+    await this.#write(id, function* (log) {
       const move = yield* moveOf(id);
       const { request } = move;
       // Without this, a process that dies before the final report would leave the result unknown forever.
@@ -108,7 +113,7 @@ export class SqlJournal implements Journal {
 
   async addReport(id: MoveId, report: MoveReport): Promise<void> {
     const at = this.#access.clock.timestamp();
-    await this.#events.write(function* (log) {
+    await this.#write(id, function* (log) {
       const move = yield* moveOf(id);
       const { request } = move;
       yield* run(
@@ -142,6 +147,8 @@ export class SqlJournal implements Journal {
     }
     return newest(rows, limit).map(toMove);
   }
+
+  summaries = async (): Promise<readonly MoveSummary[]> => await this.finished.all();
 
   async findMove(id: MoveId): Promise<JournalMove | undefined> {
     const [row] = await this.#access.all(moveRow(id));
@@ -177,6 +184,20 @@ export class SqlJournal implements Journal {
 
   async close(): Promise<void> {
     await this.#close();
+  }
+
+  async #write(id: MoveId, work: Parameters<SqlEventLog["write"]>[0]): Promise<void> {
+    await this.finished.after(this.#events.write(work), id);
+  }
+
+  async #readSummaries(ids?: readonly string[]): Promise<readonly SummaryRow<MoveSummary>[]> {
+    const over = sqlOf.selectFrom("move").selectAll().where("is_over", "=", sql.lit(1));
+    const rows = await this.#access.all(
+      ids === undefined
+        ? over.orderBy("sequence", "desc").limit(sharedLimits.journalRows)
+        : over.where("id", "in", ids),
+    );
+    return rows.map((row) => ({ id: row.id, sequence: row.sequence, summary: summaryOf(toMove(row)) }));
   }
 
   async #sequence(id: MoveId): Promise<number> {
@@ -229,6 +250,25 @@ function moveEvent(request: MoveRequest, state: MoveState): ClusterEvent {
 
 function unknownMove(id: MoveId): never {
   throw new TrunklineError("move.unknown", `there is no migration ${id}`);
+}
+
+function summaryOf({ request, changedAt, report }: JournalMove): MoveSummary {
+  const { id, vm, vmName, source, target, isTrial, asked } = request;
+  const { links = [], loads = [] } = report?.network ?? {};
+  return {
+    request: { id, vm, vmName, source, target, ...(isTrial && { isTrial }), asked: { origin: asked.origin } },
+    changedAt,
+    report: report && {
+      moveId: id,
+      vm: report.vm,
+      source: report.source,
+      target: report.target,
+      outcome: report.outcome,
+      reached: report.reached,
+      failure: report.failure,
+    },
+    links: [...new Set([...links, ...loads].map(({ link }) => link))],
+  };
 }
 
 function toMove(row: MoveRow): JournalMove {

@@ -1,19 +1,19 @@
 /**
- * Stores load averages in slots of 15 minutes, two hours and eight hours. A row contains CPU and memory in per mille,
- * and received and sent kbit/s. Rows are sorted by span, slot and object, so that a slot is written and deleted as a
- * block.
+ * Stores averages and peaks of loads in slots of 15 minutes, two hours and eight hours. Rows are sorted by span, slot
+ * and object, so that a slot is written and deleted as a block.
  *
  * Large clusters add 20,000 rows at a time. They are written in several transactions, so that other writes can run in
  * between.
  */
 import { setImmediate as turn } from "node:timers/promises";
 import { sql } from "kysely";
-import { TrunklineError, loadGrains, vmId } from "@trunkline/model";
-import type { LoadSample, PastLoad, SpaceHistory, StoredSpan, VmId } from "@trunkline/model";
+import { TrunklineError, joinedLoad, loadGrains, vmId } from "@trunkline/model";
+import type { LinkCurve, MoveId, PastLoad, SpaceHistory, StoredSpan, TimedLoad, VmId } from "@trunkline/model";
 import type { LoadAverage, LoadHistory, LoadSubject } from "@trunkline/ports";
 import { all, run } from "./access.ts";
 import type { Access, Steps } from "./access.ts";
 import { JsonTable } from "./json-table.ts";
+import { aggregates, columnsOf, loadIn, perMille } from "./load-rows.ts";
 import { replaceAll } from "./replace.ts";
 import { sqlOf } from "./tables.ts";
 import { sqlLimits } from "./limits.ts";
@@ -24,8 +24,6 @@ const limits = {
 } as const;
 
 const spanNumbers = { day: 1, week: 2, month: 3 } as const satisfies Readonly<Record<StoredSpan, number>>;
-const perMille = 1_000;
-const bitsPerKbit = 1_000;
 const dayMs = 86_400_000;
 const daysInBetween = [2, 3, 4, 5, 6] as const;
 
@@ -45,12 +43,12 @@ export class SqlLoadHistory implements LoadHistory {
       await this.#write(slot, averages.slice(at, at + limits.loadRowsAtOnce));
       await turn();
     }
-    await this.#gather("day", "week", startMs + loadGrains.day.slotMs);
-    await this.#gather("week", "month", startMs + loadGrains.day.slotMs);
+    await this.#gather("day", "week", startMs);
+    await this.#gather("week", "month", startMs);
     await this.#forget(startMs);
   }
 
-  async of(subject: LoadSubject, span: StoredSpan, nowMs: number): Promise<readonly LoadSample[]> {
+  async of(subject: LoadSubject, span: StoredSpan, nowMs: number): Promise<readonly TimedLoad[]> {
     const { slotMs, slots } = loadGrains[span];
     const newest = Math.floor(nowMs / slotMs);
     const wanted = Array.from({ length: slots }, (_, back) => newest - back);
@@ -63,13 +61,17 @@ export class SqlLoadHistory implements LoadHistory {
         .where("subject", "=", sqlOf.selectFrom("load_subject").select("id").where("name", "=", nameOf(subject)))
         .orderBy("slot"),
     );
-    return rows.map(({ slot, cpu, memory, received, sent }) => ({
-      at: new Date(slot * slotMs).toISOString(),
-      cpuRatio: scaled(cpu, 1 / perMille),
-      memoryRatio: scaled(memory, 1 / perMille),
-      rxBps: scaled(received, bitsPerKbit),
-      txBps: scaled(sent, bitsPerKbit),
-    }));
+    return rows.map((row) => ({ at: new Date(row.slot * slotMs).toISOString(), ...loadIn(row) }));
+  }
+
+  async putCurves(move: MoveId, curves: readonly LinkCurve[]): Promise<void> {
+    const query = sqlOf.updateTable("move_detail").set({ curves: JSON.stringify(curves) });
+    await this.#access.write(() => run(query.where("move", "=", move)));
+  }
+
+  async curvesOf(move: MoveId): Promise<readonly LinkCurve[] | undefined> {
+    const [row] = await this.#access.all(sqlOf.selectFrom("move_detail").select("curves").where("move", "=", move));
+    return typeof row?.curves === "string" ? (JSON.parse(row.curves) as readonly LinkCurve[]) : undefined;
   }
 
   async lastTime(nowMs: number, aheadMs: number): Promise<ReadonlyMap<VmId, PastLoad>> {
@@ -139,29 +141,29 @@ export class SqlLoadHistory implements LoadHistory {
         names.filter((name) => !numbers.has(name)),
         numbers,
       );
-      const rows = averages.map(({ cpuRatio, memoryRatio, rxBps, txBps }, at) => ({
-        span: spanNumbers.day,
-        slot,
-        subject: numbers.get(names[at] ?? "") ?? 0,
-        cpu: rounded(cpuRatio, perMille),
-        memory: rounded(memoryRatio, perMille),
-        received: rounded(rxBps, 1 / bitsPerKbit),
-        sent: rounded(txBps, 1 / bitsPerKbit),
-      }));
+      const subjects = names.map((name) => numbers.get(name) ?? 0);
+      // A controller that has stopped within the slot has written its first part.
+      const ofSlot = sqlOf.selectFrom("load").selectAll().where("span", "=", spanNumbers.day).where("slot", "=", slot);
+      const stored = new Map((yield* all(ofSlot.where("subject", "in", subjects))).map((row) => [row.subject, row]));
+      const rows = averages.map((load, at) => {
+        const subject = subjects[at] ?? 0;
+        const first = stored.get(subject);
+        const whole = first === undefined ? load : joinedLoad(loadIn(first), load);
+        return { span: spanNumbers.day, slot, subject, ...columnsOf(whole) };
+      });
       yield* run(...replaceAll("load", loadKey, rows));
       return numbers;
     };
     this.#numbers = await this.#access.write(work);
   }
 
-  async #gather(from: StoredSpan, to: StoredSpan, endMs: number): Promise<void> {
+  /** Also gathers incomplete slots, so that every span has the newest peak, and no stop of the controller loses a slot. */
+  async #gather(from: StoredSpan, to: StoredSpan, atMs: number): Promise<void> {
     const [fine, coarse] = [loadGrains[from].slotMs, loadGrains[to].slotMs];
-    if (endMs % coarse !== 0) return;
+    const endMs = (Math.floor(atMs / coarse) + 1) * coarse;
     const first = (endMs - coarse) / fine;
     const newest = sqlOf.selectFrom("load_subject").select("id").orderBy("id", "desc").limit(1);
     const last = (await this.#access.all(newest))[0]?.id ?? 0;
-    const average = (column: "cpu" | "memory" | "received" | "sent") =>
-      sql<number | null>`cast(round(avg(${sql.ref(column)})) as integer)`.as(column);
     for (let subject = 0; subject <= last; subject += limits.loadRowsAtOnce) {
       const rows = sqlOf
         .selectFrom("load")
@@ -169,10 +171,7 @@ export class SqlLoadHistory implements LoadHistory {
           row.lit(spanNumbers[to]).as("span"),
           row.lit(endMs / coarse - 1).as("slot"),
           "subject",
-          average("cpu"),
-          average("memory"),
-          average("received"),
-          average("sent"),
+          ...aggregates.map(([column, value]) => value.as(column)),
         ])
         .where("span", "=", spanNumbers[from])
         .where("slot", ">=", first)
@@ -207,7 +206,7 @@ export class SqlLoadHistory implements LoadHistory {
 }
 
 const loadKey = ["span", "slot", "subject"] as const;
-const loadColumns = ["cpu", "memory", "received", "sent"] as const;
+const loadColumns = aggregates.map(([column]) => column);
 
 function* allNumbers(): Steps<readonly (readonly [string, number])[]> {
   const rows = yield* all(sqlOf.selectFrom("load_subject").selectAll());
@@ -228,5 +227,3 @@ const riseOf = (load: PastLoad | undefined): number => (load === undefined ? 0 :
 const vmPrefix = "vm ";
 const nameOf = (subject: LoadSubject): string =>
   "host" in subject ? `host ${subject.host}` : "link" in subject ? `link ${subject.link}` : `${vmPrefix}${subject.vm}`;
-const rounded = (value: number | null, by: number): number | null => (value === null ? null : Math.round(value * by));
-const scaled = (value: number | null, by: number): number | null => (value === null ? null : value * by);

@@ -1,10 +1,10 @@
 /** Deletes finished history. Reads the tables of the records, because those of earlier versions have no task. */
 import { setImmediate as turn } from "node:timers/promises";
 import { sql } from "kysely";
-import { taskId, vmId } from "@trunkline/model";
-import type { Batch, BulkRecord, TaskKindName, UpdateRun } from "@trunkline/model";
+import { taskId, vmId, withoutDetails } from "@trunkline/model";
+import type { Batch, BulkRecord, MoveReport, MoveRequest, TaskKindName, UpdateRun } from "@trunkline/model";
 import type { ExpiredTask, JournalDiskMove } from "@trunkline/ports";
-import { run } from "./access.ts";
+import { all, run } from "./access.ts";
 import type { Access, Query } from "./access.ts";
 import { queryOf, sqlOf } from "./tables.ts";
 
@@ -87,9 +87,9 @@ export async function pruneTasks(
         return isExpired({ id, endedAt, vm: vm === undefined ? undefined : vmId(vm) }) ? [key] : [];
       });
       if (expired.length === 0) continue;
-      const transitions = table === "move" ? [sqlOf.deleteFrom("transition").where("move_id", "in", expired)] : [];
+      const details = table === "move" ? removeDetails(expired) : [];
       const records = sqlOf.deleteFrom(table).where("id", "in", expired);
-      await access.write(() => run(...transitions, records, removeTasks(expired.map((key) => taskId(kind, key)))));
+      await access.write(() => run(...details, records, removeTasks(expired.map((key) => taskId(kind, key)))));
       deleted += expired.length;
     }
   // Evacuations and other tasks without a table of their own.
@@ -101,6 +101,38 @@ export async function pruneTasks(
   }
   return deleted;
 }
+
+export async function pruneDetails(
+  access: Access,
+  endedBefore: string,
+  isNeeded: (task: ExpiredTask) => boolean,
+  signal: AbortSignal,
+): Promise<number> {
+  let reduced = 0;
+  const select = "changed_at as detail, vm from move join move_detail on move_detail.move = move.id where is_over = 1";
+  for await (const page of pages(access, select, signal)) {
+    const expired = page.flatMap(({ id, detail: endedAt, vm = "" }) =>
+      endedAt < endedBefore && !isNeeded({ id: taskId("move", id), endedAt, vm: vmId(vm) }) ? [id] : [],
+    );
+    if (expired.length === 0) continue;
+    reduced += await access.write(function* () {
+      const rows = yield* all(sqlOf.selectFrom("move").select(["id", "request", "report"]).where("id", "in", expired));
+      const reported = rows.flatMap(({ report, ...row }) => (report === null ? [] : [{ ...row, report }]));
+      for (const { id, request, report } of reported) {
+        const short = withoutDetails(JSON.parse(request) as MoveRequest, JSON.parse(report) as MoveReport);
+        const texts = { request: JSON.stringify(short.request), report: JSON.stringify(short.report) };
+        yield* run(sqlOf.updateTable("move").set(texts).where("id", "=", id), ...removeDetails([id]));
+      }
+      return reported.length;
+    });
+  }
+  return reduced;
+}
+
+const removeDetails = (moves: readonly string[]): readonly Query[] => [
+  sqlOf.deleteFrom("transition").where("move_id", "in", moves),
+  sqlOf.deleteFrom("move_detail").where("move", "in", moves),
+];
 
 const removeTasks = (ids: readonly string[]): Query => sqlOf.deleteFrom("task").where("id", "in", ids);
 

@@ -41,14 +41,14 @@ export abstract class SqlStore<Kind extends Access> {
     this.seals = seals;
     this.events = new SqlEventLog(access, keptEvents);
     this.journal = new SqlJournal(access, this.events, async () => await this.close());
-    this.tasks = new SqlTasks(access, this.events);
+    this.disks = new SqlDiskRecords(access, this.events);
+    this.tasks = new SqlTasks(access, this.events, [this.journal.finished, this.disks.newest]);
     this.intents = new SqlIntents(access, this.tasks);
     this.accounts = new SqlAccounts(access);
     this.audit = new SqlAuditLog(access);
     this.answers = new SqlAnswerLog(access);
     this.loads = new SqlLoadHistory(access);
     this.definitions = new SqlDefinitions(access, seals);
-    this.disks = new SqlDiskRecords(access, this.events);
   }
 
   /** The logins that controllers share, or that a backup has taken from its state folder. */

@@ -47,7 +47,20 @@ export interface Tables {
     readonly memory: number | null;
     readonly received: number | null;
     readonly sent: number | null;
+    readonly cpu_wait: number | null;
+    readonly disk_latency: number | null;
+    readonly cpu_peak: number | null;
+    readonly memory_peak: number | null;
+    readonly received_peak: number | null;
+    readonly sent_peak: number | null;
+    readonly cpu_wait_peak: number | null;
+    readonly disk_latency_peak: number | null;
+    readonly received_migrated: number | null;
+    readonly sent_migrated: number | null;
+    readonly received_migrating: number | null;
+    readonly sent_migrating: number | null;
   };
+  readonly move_detail: { readonly move: string; readonly curves: string | null };
   readonly storage_space: { readonly space: string; readonly history: string };
   readonly definition: {
     readonly vm: string;

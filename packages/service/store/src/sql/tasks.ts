@@ -8,15 +8,19 @@ import { run } from "./access.ts";
 import type { Access, Query } from "./access.ts";
 import type { SqlEventLog } from "./event-log.ts";
 import { sqlLimits } from "./limits.ts";
-import { pruneTasks } from "./prune-tasks.ts";
+import { pruneDetails, pruneTasks } from "./prune-tasks.ts";
+import type { Summaries } from "./summaries.ts";
 import { queryOf, sqlOf } from "./tables.ts";
 import type { Tables } from "./tables.ts";
 
 export class SqlTasks implements TaskRecords {
   readonly #access: Access;
   readonly #events: SqlEventLog;
+  readonly #summaries: readonly Pick<Summaries<unknown>, "after">[];
 
-  constructor(access: Access, events: SqlEventLog) {
+  /** @param summaries of the records that `prune` deletes. */
+  constructor(access: Access, events: SqlEventLog, summaries: readonly Pick<Summaries<unknown>, "after">[] = []) {
+    this.#summaries = summaries;
     this.#access = access;
     this.#events = events;
   }
@@ -63,8 +67,14 @@ export class SqlTasks implements TaskRecords {
     return await this.#read(limit === undefined ? children : children.limit(limit));
   }
 
-  prune: TaskRecords["prune"] = async (endedBefore, isNeeded, signal) =>
-    await pruneTasks(this.#access, endedBefore, isNeeded, signal);
+  prune: TaskRecords["prune"] = async (endedBefore, isNeeded, signal) => {
+    const pruning = pruneTasks(this.#access, endedBefore, isNeeded, signal);
+    await Promise.all(this.#summaries.map(async (summaries) => await summaries.after(pruning)));
+    return await pruning;
+  };
+
+  pruneDetails: TaskRecords["pruneDetails"] = async (endedBefore, isNeeded, signal) =>
+    await pruneDetails(this.#access, endedBefore, isNeeded, signal);
 
   async #read(query: Query<TaskRow>): Promise<readonly TaskRecord[]> {
     return (await this.#access.all(query)).map(({ record, parent, cancelled_by: cancelledBy }) => ({

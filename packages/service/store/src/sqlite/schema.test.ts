@@ -63,6 +63,10 @@ describe("the schema of the store", () => {
   it("upgrades a store of the first version without losses", async () => {
     writeFirstVersion();
     const store = await openStore({ path: folder.path, clock: frozenClock });
+    // The details of migrations from before the upgrade never expire.
+    expect(await store.tasks.pruneDetails("2999-01-01T00:00:00.000Z", () => false, new AbortController().signal)).toBe(
+      0,
+    );
     const moves = await store.journal.listMoves(10);
     const origin = { by: "unknown", origin: "operator", priority: 0, outlivesProcess: false };
     expect(moves.map((move) => move.request)).toEqual([

@@ -154,6 +154,22 @@ export const migrations: readonly (readonly string[])[] = [
     // Exists until the secrets of earlier versions are sealed, and their clear text is erased (sql/seal-old-secrets.ts).
     "create table unsealed_secrets (id integer) strict",
   ],
+  [
+    "alter table load add column cpu_wait integer",
+    "alter table load add column disk_latency integer",
+    "alter table load add column cpu_peak integer",
+    "alter table load add column memory_peak integer",
+    "alter table load add column received_peak integer",
+    "alter table load add column sent_peak integer",
+    "alter table load add column cpu_wait_peak integer",
+    "alter table load add column disk_latency_peak integer",
+    "alter table load add column received_migrated integer",
+    "alter table load add column sent_migrated integer",
+    "alter table load add column received_migrating integer",
+    "alter table load add column sent_migrating integer",
+    // Migrations of earlier versions get no row, so their details never expire.
+    "create table move_detail (move text primary key, curves text) strict",
+  ],
 ];
 
 /** The migration to this version also merges older tables. PostgreSQL does that later, see `open-postgres.ts`. */

@@ -12,7 +12,7 @@ import { applyChanges } from "../../fix/apply.ts";
 import type { ConfigChange } from "../../config-change.ts";
 import { isVlanChange, listed, rangeText, vlanMax, vlanMin, vlansAfter } from "../../fix/vlan-sets.ts";
 import type { VlanChange } from "../../fix/vlan-sets.ts";
-import { segmentMembers } from "../../layer-two/members.ts";
+import { segmentMembers, vlansWithoutSegment } from "../../layer-two/members.ts";
 import { carries, endName, isSamePortVlans, untaggedVlan } from "../../ports.ts";
 import type { FabricEnd, PortVlans } from "../../ports.ts";
 import { lostPaths } from "./kept-paths.ts";
@@ -198,6 +198,15 @@ function uncertaintiesAbout(at: string, port: ReturnType<FabricIndex["port"]>): 
 function unprovenLoss(index: FabricIndex, change: VlanChange): readonly Objection[] {
   const lost = lostVlans(change);
   if (lost.length === 0) return [];
+  const { vlans: reserved = [], doubt } = index.fabric.reserved ?? {};
+  const needed = lost.filter((vlan) => reserved.includes(vlan));
+  const ofVms = needed.length > 0 ? `a VM needs VLAN ${rangeText(needed)} at its next start` : doubt;
+  const unnamed = change.before.kind === "trunk" ? lost.filter((vlan) => vlansWithoutSegment(index).has(vlan)) : [];
+  if (unnamed.length > 0)
+    return [
+      { at: endName(change.port), why: `VLAN ${rangeText(unnamed)} is in use, and no segment describes its paths` },
+    ];
+  if (ofVms !== undefined) return [{ at: endName(change.port), why: ofVms }];
   const at = endName(change.port);
   if (isPeerLinkEnd(index, change.port))
     return [{ at, why: "this is the peer link of an MLAG pair, which must carry all VLANs of the pair" }];

@@ -41,7 +41,10 @@ function loadProblem(links: readonly BusyLink[]): readonly TrafficProblem[] {
   const title = `traffic fills ${countText(links.length, "link")} up to ${ratioText(fullest.ratio)}`;
   const why = links
     .slice(0, namedLinks)
-    .map(({ from, to, bps, ratio }) => `${rateText(bps)} of ${rateText(bps / ratio)} from ${from} to ${to}`)
+    .map(({ from, to, bps, ratio }) => {
+      const load = ratio > 1 ? `a demand of ${rateText(bps)} for` : `${rateText(bps)} of`;
+      return `${load} ${rateText(bps / ratio)} from ${from} to ${to}`;
+    })
     .join("; ");
   const devices = [...new Set(links.flatMap(({ from, to }) => [from, to]))];
   return [{ id: "busy-link", kind: "busy-link", severity: "warning", title, why, rateBps: fullest.bps, devices }];

@@ -9,7 +9,8 @@ import { requestTimeout } from "../../access/request-timeout.ts";
 import type { GlobalOptions } from "../../context.ts";
 import { demandKnown, openFabric } from "../../fabric/open-fabric.ts";
 import { printJson, printText } from "../../output/print.ts";
-import { linkHistoryText, trafficStatusText } from "../../output/traffic-text.ts";
+import { trafficStatusText } from "../../output/traffic-text.ts";
+import { linkHistoryText, linkRankingText } from "../../output/history-text.ts";
 
 const reading = { acts: false, needsService: true } as const;
 
@@ -29,11 +30,12 @@ export function addFabricTrafficCommands(fabric: Command): void {
     });
   fabric
     .command("history")
-    .argument("<device/port>", "either end of the link")
+    .argument("[device/port]", "either end of a link; without it, ranks all links")
     .addOption(new Option("--span <hour|day|week|month>", "time range").choices(loadSpans).default("hour"))
-    .description("show the measured load of a link, and its migrations")
-    .action(async (port: string, _: unknown, command: Command) => {
+    .description("show the peaks of links, and what migrations added to them")
+    .action(async (port: string | undefined, _: unknown, command: Command) => {
       const { span, ...options } = command.optsWithGlobals<GlobalOptions & { readonly span: LoadSpan }>();
+      if (port === undefined) return await rankLinks(span, options);
       const history = await withClient(
         options,
         reading,
@@ -72,6 +74,16 @@ export function addFabricTrafficCommands(fabric: Command): void {
       const ends = links.find((pair) => pair.includes(port)) ?? [port];
       await change("network.capacities", ends, rate === "none" ? [] : [`${ends[0]}=${rate}`], options);
     });
+}
+
+async function rankLinks(span: LoadSpan, options: GlobalOptions): Promise<void> {
+  const ranking = await withClient(
+    options,
+    reading,
+    async ({ client }) => await client.call("fabric.ranking", { query: { span } }, { signal: requestTimeout() }),
+  );
+  if (options.json === true) printJson(ranking);
+  else printText(linkRankingText(ranking.items, span, options.verbose === true));
 }
 
 async function change(

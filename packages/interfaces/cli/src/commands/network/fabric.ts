@@ -6,6 +6,7 @@ import {
   networkVerdict,
   placementOf,
   sanitizedImport,
+  renderChange,
   sprawlReport,
   trafficIndex,
   trafficProblems,
@@ -109,9 +110,13 @@ export function addFabricCommands(program: Command): void {
     .description("show VLANs that trunks allow but no VM needs")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<FabricOptions>();
-      const report = sprawlReport(indexFabric(await openFabric(options)));
-      if (options.json === true) printJson(report);
-      else printText(sprawlText(report));
+      const network = await openFabric(options);
+      const report = sprawlReport(indexFabric(network));
+      const commands = report.ports.flatMap(({ proposal }) =>
+        proposal === undefined ? [] : renderChange(network, proposal),
+      );
+      if (options.json === true) printJson({ ...report, commands });
+      else printText(sprawlText(report, commands));
     });
   addSwitchCommands(fabric);
   addFabricVlanCommand(fabric);

@@ -25,6 +25,7 @@ import { noCpuUseText, vmListText, vmText, containersOf, containerTable } from "
 import { addMigrateCommand } from "./migrate.ts";
 import { memoryOf, positiveInteger } from "./move-options.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
+import { addVmHistoryCommand } from "./vm-history.ts";
 import { addVmPowerCommands } from "./vm-power.ts";
 import { objectAlarms, withAlarms } from "../../access/object-alarms.ts";
 import { titledVerdict } from "../../output/verdict-text.ts";
@@ -45,6 +46,7 @@ export function addVmCommands(program: Command): void {
     .action(async (wanted: string, _: unknown, command: Command) => {
       await show(wanted, command.optsWithGlobals<GlobalOptions>());
     });
+  addVmHistoryCommand(vm);
   addMigrateCommand(vm);
   vm.command("place")
     .argument("[vm]", "stopped VM; for a new VM, use --memory and --vcpus instead")

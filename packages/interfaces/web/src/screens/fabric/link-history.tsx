@@ -1,16 +1,14 @@
-import type { LinkHistory, LoadSpan } from "@trunkline/model";
-import { Chart } from "../../charts/chart.tsx";
+import { slotText, loadGrains } from "@trunkline/model";
+import type { LinkCurve, LinkHistory, LoadSpan } from "@trunkline/model";
+import { LinkChart, migratedText, peakText } from "../../charts/link-chart.tsx";
 import { deviceName } from "../../network/link-names.ts";
-import { rateAxis, SpanChoice, spanOf, timeAxis, waitsFor } from "../../charts/load-curves.tsx";
-import type { Line } from "../../charts/plot.tsx";
-import { summaryOf } from "../../charts/summary.ts";
-import { Panel } from "../../controls/panel.tsx";
+import { SpanChoice, spanOf, timeAxis } from "../../charts/load-curves.tsx";
+import { Panel, Panels } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { dayAndTime } from "../../show/time.ts";
-import { megabits } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
 const listedMigrations = 10;
@@ -37,38 +35,43 @@ export function LinkHistoryPanel({ port }: { readonly port: string }) {
   );
 }
 
-function Curves({
-  history: { from, to, items, migrations },
-  span,
-}: {
-  readonly history: LinkHistory;
-  readonly span: LoadSpan;
-}) {
-  if (items.filter(({ forwardBps }) => forwardBps !== null).length < 2)
-    return <p className="tl-subtle">Not measured yet. Trunkline must read one end of the link. {waitsFor[span]}</p>;
-  const lines: readonly Line[] = [
-    {
-      title: `From ${deviceName(from)}`,
-      tone: "main",
-      hasGaps: true,
-      values: items.map(({ forwardBps }) => forwardBps),
-    },
-    {
-      title: `From ${deviceName(to)}`,
-      tone: "second",
-      hasGaps: true,
-      values: items.map(({ reverseBps }) => reverseBps),
-    },
-  ];
-  const marked = new Set(migrations.map(({ endedAt }) => items.findLast(({ at }) => at <= endedAt)));
-  const marks = items.map((item) => (marked.has(item) ? Math.max(item.forwardBps ?? 0, item.reverseBps ?? 0) : null));
+function Curves({ history, span }: { readonly history: LinkHistory; readonly span: LoadSpan }) {
+  const { link, from, to, capacityBps, items } = history;
+  if (
+    items.every(
+      ({ forwardBps, forward, reverse }) => forwardBps === null && forward.migratedBytes + reverse.migratedBytes === 0,
+    )
+  )
+    return <p className="tl-subtle">Not measured yet. Trunkline must read one end of the link twice.</p>;
+  const chartOf = (direction: "forward" | "reverse", ends: Pick<LinkCurve, "from" | "to">) => {
+    const points = items.map((item) => {
+      const [{ at, durationMs }, { peakBps, migrationsBps }] = [item, item[direction]];
+      // Slots of earlier versions have only their average.
+      const allBps = peakBps ?? item[`${direction}Bps`];
+      const otherBps = allBps === null ? null : Math.max(0, allBps - migrationsBps);
+      return { fromMs: Date.parse(at), toMs: Date.parse(at) + durationMs, otherBps, migrationsBps };
+    });
+    const curve = { link, ...ends, capacityBps, points };
+    const migratedBytes = items.reduce((sum, item) => sum + item[direction].migratedBytes, 0);
+    return (
+      <LinkChart
+        curve={curve}
+        summary={`${peakText(curve)} ${migratedText(migratedBytes)}`}
+        time={timeAxis([], span)}
+        {...(span !== "hour" && { averagesBps: items.map((item) => item[`${direction}Bps`]) })}
+      />
+    );
+  };
   return (
-    <Chart
-      title={`${deviceName(from)} ↔ ${deviceName(to)}`}
-      summary={lines.map(({ title, values }) => `${title} ${summaryOf(values, megabits)}.`).join(" ")}
-      x={timeAxis(items, span)}
-      y={rateAxis(lines)}
-      lines={[...lines, { title: "Migrations (dots)", tone: "quiet", isPoints: true, values: marks }]}
-    />
+    <>
+      <p className="tl-subtle">
+        {deviceName(from)} ↔ {deviceName(to)}
+        {span !== "hour" && `. Each step shows the busiest moment of ${slotText(loadGrains[span].slotMs)}.`}
+      </p>
+      <Panels>
+        {chartOf("forward", { from, to })}
+        {chartOf("reverse", { from: to, to: from })}
+      </Panels>
+    </>
   );
 }

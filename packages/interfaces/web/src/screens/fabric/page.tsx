@@ -25,12 +25,14 @@ import { ReadAt } from "../../show/age.tsx";
 import { plural } from "../../show/units.ts";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
-import type { Column } from "../../table/data-table.tsx";
+import { BriefText } from "../../controls/brief.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import type { PartProps } from "./part.ts";
 import { Links } from "./links.tsx";
 import { Traffic } from "./traffic.tsx";
 import { MatrixPanel } from "../../network/matrix-panel.tsx";
+
+const rangesText = (ranges: string): string => (ranges === "" ? "None" : ranges.replaceAll(",", ", "));
 
 /** VLANs that trunks allow but no device uses, with commands that remove them. */
 function Sprawl({ index, isComplete }: PartProps) {
@@ -49,20 +51,10 @@ function Sprawl({ index, isComplete }: PartProps) {
     );
   const count = ports.filter((port) => port.removable > 0).length;
   const nameOf = ({ end }: SprawlPort): string => `${end.device}/${end.port}`;
-  const fix: Column<SprawlPort> = {
-    title: "Fix",
-    cell: (port) =>
-      port.proposal !== undefined && (
-        <CodeLine
-          text={renderChange(index.fabric, port.proposal).join("\n")}
-          label={`Copy the command for ${nameOf(port)}`}
-        />
-      ),
-  };
   return (
     <>
       <p>
-        {`${plural(count, "trunk")} ${count === 1 ? "allows" : "allow"} ${plural(removable, "VLAN")} that no known device uses.`}
+        {`${plural(count, "trunk")} ${count === 1 ? "allows" : "allow"} VLANs that no known device uses.`}
         {instancesBefore > 0 &&
           ` Spanning-tree instances: ${instancesBefore} now, ${instancesAfter} without these VLANs.`}
       </p>
@@ -72,11 +64,23 @@ function Sprawl({ index, isComplete }: PartProps) {
         keyOf={nameOf}
         columns={[
           { title: "Trunk", cell: nameOf },
-          { title: "Allowed", isNumber: true, cell: ({ allowed }) => allowed },
-          { title: "In use", isNumber: true, cell: ({ inUse }) => inUse.length },
-          { title: "Kept for migrations", isNumber: true, cell: ({ neededByPolicy }) => neededByPolicy.length },
-          { title: "No known use", isNumber: true, cell: (port) => port.removable },
-          ...(ports.every(({ proposal }) => proposal === undefined) ? [] : [fix]),
+          { title: "Keep", cell: ({ keptVlans }) => rangesText(keptVlans) },
+          { title: "No known use", cell: ({ unusedVlans }) => rangesText(unusedVlans) },
+          {
+            title: "Removal",
+            cell: (port) =>
+              port.proposal === undefined ? (
+                port.doubt !== undefined && <BriefText text={`Not proven: ${port.doubt}`} />
+              ) : (
+                <>
+                  Proven to cut nothing
+                  <CodeLine
+                    text={renderChange(index.fabric, port.proposal).join("\n")}
+                    label={`Copy the command for ${nameOf(port)}`}
+                  />
+                </>
+              ),
+          },
         ]}
       />
     </>

@@ -1,6 +1,7 @@
 import { useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { actorText, commandLine, hostName, hostStateTexts } from "@trunkline/model";
+import { actorText, commandLine, evacuationTaskId, hostName, hostStateTexts } from "@trunkline/model";
+import { TaskLinks } from "../../charts/task-links.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
@@ -60,6 +61,7 @@ function EvacuationStatus({ status, activity }: { readonly status: Status; reado
             Started by {actorText(requestedBy)}.{staying > 0 && ` ${plural(staying, "VM")} not running, not migrated.`}
           </p>
           <EvacuatedVms host={host} vms={vms} />
+          <TaskLinks task={evacuationTaskId(evacuation)} isOver={state !== "running"} />
         </>
       )}
     </>

@@ -2,6 +2,7 @@
 import type { ReactNode } from "react";
 import { freeMemoryText, networkFacts } from "@trunkline/model";
 import type { CheaperTime, MovePreview } from "@trunkline/model";
+import { PlannedLinks } from "../../charts/task-links.tsx";
 import { CheckList } from "../../controls/check-list.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { PlanPicture } from "../../map/plan-picture.tsx";
@@ -72,6 +73,7 @@ export function PreviewView({ report, isOff, children }: PreviewViewProps) {
         {network !== undefined && predicted?.bytes !== 0 && (
           <details className="tl-how">
             <summary>Links and paths</summary>
+            <PlannedLinks links={network.loads ?? []} />
             <NetworkImpact network={network} />
           </details>
         )}

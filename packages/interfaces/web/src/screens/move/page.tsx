@@ -21,9 +21,10 @@ import { MigrationResult } from "./migration-result.tsx";
 import { MigrationProgress } from "./migration-progress.tsx";
 import { Path } from "./path.tsx";
 import { Chart } from "../../charts/chart.tsx";
+import { TaskLinks } from "../../charts/task-links.tsx";
 import { duration, gibibytes, megabits, dataSize } from "../../show/units.ts";
 import { ratesOf, remainingCurve } from "./curve.ts";
-import { actorText, networkFacts } from "@trunkline/model";
+import { actorText, networkFacts, taskId } from "@trunkline/model";
 import { FactTiles } from "../../moves/fact-tiles.tsx";
 
 type Move = AnswerOf<"moves.show">;
@@ -63,11 +64,18 @@ function Shows({ move }: { readonly move: Move }) {
           <Cancel move={move} />
         )}
       </ScreenHead>
-      <Path id={request.id} />
+      {report?.isSummary === true ? (
+        <p className="tl-subtle">The details have expired: steps, passed checks and charts.</p>
+      ) : (
+        <Path id={request.id} />
+      )}
       <Columns>
         <Stack>
           {report === null ? <MigrationProgress move={move} /> : <MigrationResult report={report} isOff={isOff} />}
-          {!isOff && <CopyCharts points={curve} predicted={predicted} isOver={isOver(state)} />}
+          <TaskLinks task={taskId("move", request.id)} isOver={isOver(state)} />
+          {!isOff && report?.isSummary !== true && (
+            <CopyCharts points={curve} predicted={predicted} isOver={isOver(state)} />
+          )}
         </Stack>
         <Stack>
           {report === null && predicted !== null && (
@@ -80,7 +88,7 @@ function Shows({ move }: { readonly move: Move }) {
               <FoldedChecks checks={report.evidence} />
             </Panel>
           )}
-          {report?.network !== undefined && predicted?.bytes !== 0 && (
+          {report?.network !== undefined && report.isSummary !== true && predicted?.bytes !== 0 && (
             <Panel title="Network" beside="as predicted before the migration">
               <Stack>
                 <FactTiles facts={networkFacts(report)} />

@@ -20,7 +20,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { FailoverPanel } from "./failover-panel.tsx";
 import { MatrixPanel } from "../../network/matrix-panel.tsx";
 import { ProblemsPanel, devicesOf } from "./problems-panel.tsx";
-import { StoriesPanel } from "./stories-panel.tsx";
+import { StoriesPanel, StoryCharts } from "./stories-panel.tsx";
 import "./overview.css";
 
 const slowly = { everyMs: limits.slowRefreshMs };
@@ -53,6 +53,7 @@ export function Page() {
           ) : (
             <div className="tl-overview">
               <Stack>
+                <StoryCharts />
                 <div>
                   <AnswerView answer={fabric} name="network">
                     {() =>

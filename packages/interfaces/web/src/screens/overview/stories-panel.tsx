@@ -1,3 +1,5 @@
+import { LinkChart } from "../../charts/link-chart.tsx";
+import { Panel } from "../../controls/panel.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { useAct } from "../../data/use-act.ts";
@@ -10,6 +12,24 @@ const storyRefreshMs = 500;
 export function StoriesPanel() {
   const { data } = useAnswer("stories.list", {}, { everyMs: limits.slowRefreshMs });
   return data === undefined || data.items.length === 0 ? null : <Stories />;
+}
+
+/** The comparison with which a story ends. `StoriesPanel` keeps the answer current. */
+export function StoryCharts() {
+  const { data } = useAnswer("stories.list", {}, { everyMs: limits.slowRefreshMs });
+  const charts = data?.items.flatMap((story) => story.charts ?? []) ?? [];
+  const [first] = charts;
+  if (first === undefined) return null;
+  const lengthMs = Math.max(...charts.map(({ curve }) => curve.points.at(-1)?.toMs ?? 0));
+  return (
+    <Panel title={`The uplink of ${first.curve.from}`} beside="simulated; the same migrations to the same targets">
+      <div className="tl-comparison">
+        {charts.map((chart) => (
+          <LinkChart key={chart.title} {...chart} lengthMs={lengthMs} />
+        ))}
+      </div>
+    </Panel>
+  );
 }
 
 function Stories() {

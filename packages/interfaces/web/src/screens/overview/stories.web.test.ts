@@ -24,6 +24,73 @@ test("the link of the demo logs in, and a story plays after a day of history", a
   expect(faults).toEqual([]);
 });
 
+test("the map shows both parts of a full uplink without a warning, and the story ends with two charts", async () => {
+  await using service = await startService("demo");
+  await using browser = await startBrowser();
+  await using open = await openPage(browser, service, { width: 1_280, height: 800 });
+  const { page, faults } = open;
+  await logIn(page, service.adminToken);
+  await page.locator('[data-vm="web-01"]').waitFor();
+  expect(await page.evaluate(smallestMapText)).toBeGreaterThanOrEqual(11);
+  await page.getByRole("button", { name: "Load", exact: true }).click();
+  await page.locator(".tl-tag").first().waitFor();
+  expect(await page.evaluate(smallestMapText)).toBeGreaterThanOrEqual(11);
+  await page.getByRole("button", { name: "Now", exact: true }).click();
+  await page.getByRole("button", { name: "An evacuation fills an uplink" }).click();
+  const full = page.locator('.tl-labels [data-kind="full"]');
+  await full.first().waitFor();
+  await page
+    .getByRole("region", { name: "Stories" })
+    .getByText(/^With Trunkline:/)
+    .waitFor({ timeout: 180_000 });
+  await page.waitForFunction(`["other", "migrations"].every((part) =>
+    document.querySelector(\`.tl-map [data-part="\${part}"]\`)?.getAttribute("height") > 10)`);
+  expect(await full.count()).toBe(0);
+  const charts = page.getByRole("region", { name: "The uplink of ada" }).getByRole("figure");
+  await charts
+    .first()
+    .getByText(/The other traffic lost [3-9]\d %/)
+    .waitFor({ timeout: 180_000 });
+  await charts
+    .last()
+    .getByText(/The other traffic lost \d %/)
+    .waitFor();
+  const [left, right] = await Promise.all([charts.first().boundingBox(), charts.last().boundingBox()]);
+  expect(right?.y).toBe(left?.y);
+  await expectAccessibleInBothThemes(page);
+
+  const [move] = (await service.client.call("moves.list", {}, { signal: AbortSignal.timeout(60_000) })).items;
+  await page.goto(`/moves/${move?.request.id}`);
+  await page
+    .getByRole("region", { name: "Link load" })
+    .getByText(/^Peak .* are migrations/)
+    .first()
+    .waitFor();
+  await page.goto("/hosts/grace/maintenance");
+  await page
+    .getByRole("region", { name: "Link load" })
+    .getByText(/^Predicted: Peak/)
+    .first()
+    .waitFor();
+  await page.getByRole("button", { name: "Enter maintenance mode" }).click();
+  await page
+    .getByRole("region", { name: "Link load" })
+    .getByText(/^Peak .* are migrations/)
+    .first()
+    .waitFor();
+  expect(await service.command("network", "history", "--span", "month")).toMatch(/Most migrated bytes\n.*\n\S+ .* GiB/);
+  expect(await service.command("vm", "history", "db-01", "--since", "2h")).toMatch(/ada > .* Migrate/);
+  expect(faults).toEqual([]);
+}, 600_000);
+
+/** The height of the smallest text on the map, in pixels of the window. */
+const smallestMapText = `(() => {
+  const { a: zoom } = new DOMMatrix(getComputedStyle(document.querySelector(".react-flow__viewport")).transform);
+  const texts = [...document.querySelectorAll(".react-flow__nodes *, .react-flow__edges text")].filter((element) =>
+    [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.data.trim() !== ""));
+  return zoom * Math.min(...texts.map((element) => parseFloat(getComputedStyle(element).fontSize)));
+})()`;
+
 test("another controller ignores a token in a link, and has no stories", async () => {
   await using service = await startService();
   await using browser = await startBrowser();

@@ -1,3 +1,4 @@
+import { energyGapText } from "@trunkline/model";
 import type { AnswerOf } from "@trunkline/api";
 import { dpm } from "../../cluster/features.ts";
 import { LevelLink } from "../../cluster/level.tsx";
@@ -50,7 +51,7 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
           <Facts
             rows={[
               ["Saved", kilowattHours(energy.savedWh)],
-              ["Used", kilowattHours(energy.usedWh)],
+              ["Used", [kilowattHours(energy.usedWh), energyGapText(energy)].filter(Boolean).join("; ")],
               ["Current power", change(`${Math.round(before.watts)} W`, `${Math.round(after.watts)} W`)],
             ]}
           />
