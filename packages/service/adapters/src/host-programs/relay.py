@@ -404,6 +404,18 @@ def listen_on_network(address: Optional[str], ports: range) -> Socket:
     raise OSError("no migration port is free")
 
 
+def hold(connection: Socket) -> None:
+    """Discards the data of a connection until QEMU closes it.
+
+    QEMU before 11.0 can crash if one of several connections breaks, but not if its migration is cancelled first.
+    """
+    deadline = time.monotonic() + HOLD_S
+    with connection, contextlib.suppress(OSError):
+        connection.settimeout(HOLD_S)
+        while time.monotonic() < deadline and connection.recv(MOST_FRAME_BYTES):
+            pass
+
+
 class End:
     """The process that listens, and starts a process for each connection."""
 
@@ -414,22 +426,20 @@ class End:
         self.lanes: List[str] = []
         self.main_number = -1
         self.paths: List[str] = []
+        self.pid = os.getpid()
         self.pids: Set[int] = set()
         self.threads: List[threading.Thread] = []
         self.lock, self.is_closed = threading.Lock(), False
 
     def in_process(self, connection: Socket, work: Callable[[], None], ready: threading.Event, is_held: bool) -> None:
-        """Holds a connection of a parallel migration open after a failure, and discards its data.
-
-        QEMU before 11.0 can crash if such a connection breaks, but not if its migration is cancelled first.
-        """
+        """Both processes have a held connection, so that it survives the death of either."""
         with self.lock:
             if self.is_closed:
                 return
             reader, writer = os.pipe()
             pid = os.fork()
             if pid == 0:
-                self.become_carrier(connection.fileno(), writer, work)
+                self.become_carrier(connection, writer, work, is_held)
             self.pids.add(pid)
             os.close(writer)
         if not is_held:
@@ -444,24 +454,23 @@ class End:
         # Strangers may connect to the receiver, and do not concern the migration.
         if status != 0 and (is_known or self.lanes) and not self.is_closed:
             emit(broke="its process was killed, or it hung" if os.WIFSIGNALED(status) else why, isHeld=is_held)
-        deadline = time.monotonic() + HOLD_S
-        with connection, contextlib.suppress(OSError):
-            connection.settimeout(HOLD_S)
-            while time.monotonic() < deadline and connection.recv(MOST_FRAME_BYTES):
-                pass
+        if is_held:
+            hold(connection)
 
-    def become_carrier(self, fd: int, words: int, work: Callable[[], None]) -> None:
+    def become_carrier(self, connection: Socket, words: int, work: Callable[[], None], is_held: bool) -> None:
         try:
             for standard in 0, 1, 2:
                 os.dup2(words, standard)
             for other in map(int, os.listdir("/proc/self/fd")):
-                if other > 2 and other != fd:
+                if other > 2 and other != connection.fileno():
                     os.closerange(other, other + 1)
             signal.signal(signal.SIGTERM, signal.SIG_DFL)
             set_title(self.settings.get("title", ["python3", "trunkline-relay"]))
             work()
             os._exit(0)
         except BaseException as error:
+            if is_held and os.getppid() != self.pid:
+                hold(connection)
             fail(error)
 
     def spawn(self, connection: Socket, work: Callable[[], None], is_held: bool = False) -> threading.Event:

@@ -184,6 +184,10 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
   const failedLoad = Buffer.from([0, 1, 0, 4, 0, 0, 0, 1]);
   test.for<[string, (vmName: string, onTarget: Socket) => unknown]>([
     ["its processes are killed", (vmName) => pidsOf(`carry .* ${vmName}`).map((pid) => process.kill(pid, "SIGKILL"))],
+    [
+      "the sender's listener is killed",
+      (vmName) => pidsOf(`send ${vmName}`).map((pid) => process.kill(pid, "SIGKILL")),
+    ],
     ["the target's QEMU ends", (_, onTarget) => onTarget.destroy()],
     ["the target's QEMU reports an error", (_, onTarget) => onTarget.write(failedLoad)],
   ])("hides from a QEMU with several connections that %s", async ([, fault]) => {
@@ -193,6 +197,7 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
     await expect.poll(() => arrived.length, patiently).toBe(1);
     fault(vmName, arrived[0] as Socket);
     await relay.broken;
+    await relay.close();
     const written = await new Promise((resolve) => {
       qemu.write(mixed, resolve);
     });

@@ -221,7 +221,8 @@ export class Relay {
   }
 
   async #placesOn(ends: readonly End[], signal: AbortSignal): Promise<Places> {
-    const readOn = (end: End): readonly string[] => filesToRead(end === this.#sender ? this.#options.vmName : undefined);
+    const readOn = (end: End): readonly string[] =>
+      filesToRead(end === this.#sender ? this.#options.vmName : undefined);
     const hosts = await Promise.all(ends.map(async (end) => await end.ask({ read: readOn(end) }, signal)));
     const hasDisks = this.#options.disks !== undefined;
     return hosts.every(canUseSockets) ? atSockets(this.#options.vmName, hasDisks) : onLoopback(hasDisks);
