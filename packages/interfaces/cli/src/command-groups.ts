@@ -12,7 +12,7 @@ export interface CommandGroup {
   readonly load: () => Promise<(program: Command) => void>;
 }
 
-/** The commands that `trunkline --help` lists, by the names under which it lists them. */
+/** The commands that `trunkline --help` lists. */
 export const mainCommands: readonly string[] = [
   "demo",
   "serve",
@@ -31,9 +31,6 @@ export const mainCommands: readonly string[] = [
   "task",
   "setting",
 ];
-
-export const mainName = (command: Command): string | undefined =>
-  [command.name(), ...command.aliases()].find((name) => mainCommands.includes(name));
 
 /** Commands that the help lists only under `network` and `host`. */
 export const secondNames: readonly string[] = ["switch", "power-control", "power-account"];

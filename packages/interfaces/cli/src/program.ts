@@ -2,7 +2,7 @@ import { Command, Help, Option } from "commander";
 import { chooseOwnHosts } from "./access/own-hosts.ts";
 import { chooseServiceFolder } from "./access/installed-service.ts";
 import { chooseSimulation } from "./access/running-simulation.ts";
-import { commandGroups, secondNames, mainName } from "./command-groups.ts";
+import { commandGroups, mainCommands, secondNames } from "./command-groups.ts";
 import type { CommandGroup } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { version } from "./version.ts";
@@ -56,7 +56,7 @@ function subcommandTerm(command: Command): string {
     const name = `${argument.name().includes("|") ? "choice" : argument.name()}${argument.variadic ? "..." : ""}`;
     return argument.required ? `<${name}>` : `[${name}]`;
   });
-  return command.parent?.parent === null ? (mainName(command) ?? command.name()) : [command.name(), ...names].join(" ");
+  return command.parent?.parent === null ? command.name() : [command.name(), ...names].join(" ");
 }
 
 /** Command tree with names and descriptions only. It is sufficient for command lines without a command. */
@@ -73,7 +73,7 @@ export async function outlinedProgram(listed: "main" | "all" = "main"): Promise<
     },
   ]);
   const isListed = (command: Command): boolean =>
-    listed === "all" ? !secondNames.includes(command.name()) : mainName(command) !== undefined;
+    listed === "all" ? !secondNames.includes(command.name()) : mainCommands.includes(command.name());
   return outlined.configureHelp({
     ...outlined.configureHelp(),
     formatHelp: (command, helper) => {

@@ -1,12 +1,11 @@
 /** Rewrites errors about a request in terms of the command line that the user has typed. */
 import type { Command } from "commander";
 import { TrunklineError, errorTable } from "@trunkline/model";
-import { mainName } from "./command-groups.ts";
 
 export function commandName(command: Command): string {
   const { parent } = command;
   if (parent === null) return command.name();
-  return `${commandName(parent)} ${(parent.parent === null ? mainName(command) : undefined) ?? command.name()}`;
+  return `${commandName(parent)} ${command.name()}`;
 }
 
 /** Keeps the code and the details of the error. Other errors are returned as they are. */
