@@ -2,10 +2,10 @@
  * In each phase of each kind of task, requests agree with the actions that the controller reports. An allowed action
  * changes the cluster, so each one gets a run of its own.
  */
+import { operations } from "@trunkline/api";
 import { Service } from "@trunkline/controller";
 import { TrunklineError } from "@trunkline/model";
 import type { ErrorCode, HostName, Refusal, VmId } from "@trunkline/model";
-import { taskKindSchema } from "@trunkline/model/records";
 import { silentLog } from "@trunkline/ports";
 import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
@@ -95,7 +95,8 @@ async function play(work: Work, atPhase: (stage: Stage, phase: string) => Promis
 
 test("each kind of task has its work", () => {
   const kinds = new Set([...everyWork.map(({ kind }) => kind), ...kindsWithoutWork]);
-  expect([...kinds].toSorted()).toEqual(taskKindSchema.options.toSorted());
+  const { taskKind } = operations["tasks.list"].answers[200].shape.items.element.shape;
+  expect([...kinds].toSorted()).toEqual(taskKind.unwrap().options.toSorted());
 });
 
 test.each(everyWork)("requests agree with the reported actions during a $name", async (work) => {

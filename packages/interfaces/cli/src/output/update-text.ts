@@ -1,4 +1,4 @@
-import { countText, tableLines } from "@trunkline/model";
+import { countText, tableLines, updateProgressOf } from "@trunkline/model";
 import type {
   ClusterEvent,
   PlannedHostUpdate,
@@ -135,15 +135,6 @@ export function updateEventText(
   return isPrinted ? `${event.host}: ${event.phase ?? ""}${why}` : undefined;
 }
 
-const workPhases: readonly UpdatePhase[] = [
-  "preparing",
-  "emptying",
-  "installing",
-  "rebooting",
-  "checking",
-  "returning",
-];
-
 /**
  * Each host is expected to take as long as the updated hosts of this run, or else of the last run. Without either, the
  * plan's assumption applies.
@@ -159,10 +150,9 @@ export function updateProgress(run: UpdateRun, last: UpdateRun | undefined, nowM
       : finished.reduce((sum, host) => sum + workMs(host, nowMs), 0) / finished.length;
   const open = hosts.filter(({ phase }) => phase !== "done" && phase !== "failed");
   const working = open.filter(({ phase }) => phase !== "waiting");
-  const shareOf = ({ phase }: UpdatedHost): number => Math.max(0, workPhases.indexOf(phase)) / workPhases.length;
   // The phase bounds the estimate for a host that is early or late.
   const leftMs = (host: UpdatedHost): number => {
-    const byPhaseMs = (1 - shareOf(host)) * hostMs;
+    const byPhaseMs = (1 - updateProgressOf(host)) * hostMs;
     return host.phase === "waiting"
       ? hostMs
       : Math.min(byPhaseMs, Math.max(hostMs - workMs(host, nowMs), byPhaseMs / 2));
@@ -170,7 +160,7 @@ export function updateProgress(run: UpdateRun, last: UpdateRun | undefined, nowM
   const done = hosts.length - open.length;
   const counts = `${hosts.filter(({ phase }) => phase === "done").length} of ${countText(hosts.length, "host")} done`;
   return {
-    ratio: (done + working.reduce((sum, host) => sum + shareOf(host), 0)) / Math.max(1, hosts.length),
+    ratio: (done + working.reduce((sum, host) => sum + updateProgressOf(host), 0)) / Math.max(1, hosts.length),
     remainingMs:
       open.reduce((sum, host) => sum + leftMs(host), 0) / Math.max(1, Math.min(options.atOnce ?? 1, open.length)),
     activity: [counts, ...working.map(({ host, phase }) => `${host} ${phase}`)].join(", "),

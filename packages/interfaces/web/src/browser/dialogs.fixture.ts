@@ -30,7 +30,6 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
   const body = { name: "vera", role: "viewer", password: "look but do not touch" } as const;
   await client.call("users.add", { body }, options);
   await client.call("vms.power", { params: { id: "web-02" }, body: { action: "power-off" } }, options);
-  const switchLogin = { "Authentication passphrase": "a long phrase", "Privacy passphrase": "another phrase" };
   return [
     {
       name: "search",
@@ -45,7 +44,7 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
       address: "/hosts?add=yes",
       fill: type({ "Host name or address": "qemu+ssh://root@joan/system" }),
     },
-    { name: "add-switch", address: "/switches?add=yes", fill: type({ Name: "leaf1", User: "reader", ...switchLogin }) },
+    { name: "add-switch", address: "/switches?add=yes", fill: type({ Name: "leaf1", Community: "public" }) },
     {
       name: "add-power-control",
       address: "/hosts/hedy?power=add",
@@ -54,7 +53,7 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
     {
       name: "add-manager",
       address: "/managers?add=yes",
-      fill: async (dialog) => await dialog.getByRole("textbox").first().fill("https://127.0.0.1:8006"),
+      fill: connectManager,
     },
     { name: "migration-address", address: "/hosts/hedy?address=10.20.0.99" },
     { name: "maintenance", address: "/hosts", open: selected("Select ada", "Enter maintenance mode") },
@@ -106,3 +105,12 @@ const chooseInRow =
       .click();
     await page.getByRole("menuitem", { name }).click();
   };
+
+/** The browser answers the question about the certificate, so no manager is needed. */
+async function connectManager(dialog: Locator): Promise<void> {
+  const json = { product: "proxmox", url: "https://pve.test:8006", fingerprint: "AB:CD", isSigned: true };
+  await dialog.page().route(/\/api\/v1\/manager-identity/, async (route) => await route.fulfill({ json }));
+  await dialog.getByLabel("Address").fill(json.url);
+  await dialog.getByRole("button", { name: "Connect" }).click();
+  await dialog.getByLabel("API token").fill("trunkline@pve!controller=secret");
+}

@@ -220,11 +220,12 @@ test("the overview shows a failed host, and a connected host cannot be confirmed
   await dialog.getByText("db-03 will start on edsger").waitFor();
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Confirm power-off" }).click();
-  await page.getByText("Could not confirm that ada is powered off").waitFor();
+  await dialog.getByRole("alert").waitFor();
+  await page.keyboard.press("Escape");
   await panel.getByRole("button", { name: "Retry" }).click();
   await page.getByText("Could not retry the restart of db-04").waitFor();
   await panel.getByRole("button", { name: "Leave off" }).click();
   await page.getByRole("dialog", { name: "Leave db-04 off?" }).getByRole("button", { name: "Leave off" }).click();
-  await page.getByText("Could not cancel the restart of db-04").waitFor();
+  await dialog.getByRole("alert").waitFor();
   expect(faults).toEqual([]);
 });

@@ -38,10 +38,13 @@ export function ActButton(props: ActButtonProps) {
   );
 }
 
-/** Ignores the second click of a double click on any button. After the first, another action may be under the pointer. */
+let beganOnButton = false;
+
+/** Ignores the second click of a double click on any button. After the first, any other control may be under the pointer. */
 export function ignoreSecondClick(event: MouseEvent): void {
   const isButton = event.target instanceof Element && event.target.closest("button.pf-v6-c-button") !== null;
-  if (event.detail < 2 || !isButton) return;
+  if (event.detail === 1) beganOnButton = isButton;
+  if (event.detail < 2 || !(isButton || beganOnButton)) return;
   event.preventDefault();
   event.stopPropagation();
 }

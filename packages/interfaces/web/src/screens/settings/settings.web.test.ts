@@ -20,16 +20,16 @@ test("alarms are sent to the recipients and through the mail server that the pag
   await panel.getByLabel("Recipients").fill("anna@mail.test, ben@mail.test");
   await panel.getByRole("button", { name: "Save mail settings" }).click();
   await panel.getByRole("button", { name: "Turn off" }).waitFor();
-  await panel.getByRole("button", { name: "Send test alarm" }).click();
-  await panel.getByText("Test alarm accepted").waitFor();
+  await page.getByRole("button", { name: "Send test alarm" }).click();
+  await page.getByText("Test alarm accepted").waitFor();
   expect(mail.messages.some((text) => text.includes("test alarm") && text.includes("ben@mail.test"))).toBe(true);
   await page.reload();
   await panel.getByRole("button", { name: "Remove anna@mail.test" }).waitFor();
   await expectAccessible(page);
   await panel.getByRole("button", { name: "Turn off" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Turn off" }).click();
-  await panel.getByRole("button", { name: "Send test alarm" }).click();
-  await panel.getByText("No recipients configured").waitFor();
+  await page.getByRole("button", { name: "Send test alarm" }).click();
+  await page.getByText("No recipients configured").waitFor();
   expect(faults).toEqual([]);
 });
 

@@ -13,8 +13,10 @@ test("after a start, one line says who started the VM and why on this host; earl
   await button("Power off").click();
   await page.getByRole("dialog").getByRole("button", { name: "Power off" }).click();
   await button("Start").click();
+  await page.getByRole("dialog").getByLabel("Host").selectOption("edsger");
+  await button("Start on edsger").click();
   const line = page.getByRole("group", { name: "Placement" });
-  await line.getByText(/^On \w+ since .*, started there by first-admin \(/).waitFor();
+  await line.getByText(/^On edsger since .*, started there by first-admin \(/).waitFor();
   await expectAccessible(page);
   await page.reload();
   await line.getByText(/started there by first-admin/).waitFor();

@@ -12,7 +12,7 @@ const rowOf = (page: Page, name: string): Locator =>
     .getByRole("row")
     .filter({ has: page.getByRole("link", { name, exact: true }) });
 
-test("the box in the head selects the page, one more click selects all VMs, and the address stays short", async () => {
+test("the box in the head selects the page, one more click selects all VMs, and their plan survives a reload", async () => {
   await using open = await stage.openAsAdmin("/events");
   const { page, faults } = open;
   // The simulated cluster has 24 VMs, so the pages are made shorter.
@@ -29,7 +29,8 @@ test("the box in the head selects the page, one more click selects all VMs, and 
   await expectAccessible(page);
   await page.getByRole("button", { name: "Migrate 24 VMs" }).click();
   await page.getByRole("heading", { name: "Migrate 24 VMs" }).waitFor();
-  expect(page.url()).toBe(`${stage.service.url}/migrate?vms=selected`);
+  await page.reload();
+  await page.getByRole("heading", { name: "Migrate 24 VMs" }).waitFor();
   const command = page.locator(".tl-page-end code");
   await command.getByText(/^trunkline migrate .*web-01/).waitFor();
   expect(await command.textContent()).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}/);
@@ -142,6 +143,7 @@ test("the menu of a row powers a VM off and on; the menu of a selection powers s
   await rowOf(page, "cache-01").getByText("Powered off").waitFor();
   await page.getByRole("link", { name: "cache-01" }).click({ button: "right" });
   await page.getByRole("menuitem", { name: "Start", exact: true }).click();
+  await page.getByRole("button", { name: /^Start on / }).click();
   await rowOf(page, "cache-01").getByText("Running").waitFor();
   for (const name of ["cache-01", "cache-02"]) await page.getByLabel(`Select ${name}`).check();
   await page.getByRole("button", { name: "Power", exact: false }).first().click();
