@@ -43,8 +43,9 @@ test("the map shows both parts of a full uplink without a warning, and the story
     .getByRole("region", { name: "Stories" })
     .getByText(/^With Trunkline:/)
     .waitFor({ timeout: 180_000 });
-  await page.waitForFunction(`["other", "migrations"].every((part) =>
-    document.querySelector(\`.tl-map [data-part="\${part}"]\`)?.getAttribute("height") > 10)`);
+  const hasWideParts = `["other", "migrations"].every((part) =>
+    document.querySelector(\`.tl-map [data-part="\${part}"]\`)?.getAttribute("height") > 10)`;
+  await expect.poll(async () => await page.evaluate(hasWideParts), { timeout: 180_000 }).toBe(true);
   expect(await full.count()).toBe(0);
   const charts = page.getByRole("region", { name: "The uplink of ada" }).getByRole("figure");
   await charts
