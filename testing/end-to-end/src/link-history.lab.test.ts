@@ -3,7 +3,7 @@
  * the commands of `network sprawl`. The tests build on each other.
  */
 import { execFile, spawn, spawnSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -37,10 +37,11 @@ describe.skipIf(process.getuid?.() !== 0)("a limited link with other traffic", {
     await labUp({ name, topology: join(import.meta.dirname, "testing/limited-uplink.yaml") });
     lab = openLab(name);
     describeDevices("no");
-    appendFileSync(join(lab.plan.folder, "inventory.yaml"), `fabric: ${join(folder, "fabric.yaml")}\n`);
+    const inventory = join(folder, "inventory.yaml");
+    writeFileSync(inventory, `${readFileSync(join(lab.plan.folder, "inventory.yaml"), "utf8")}fabric: fabric.yaml\n`);
     const config = join(folder, "trunkline.yaml");
     writeFileSync(config, "balance: { intervalMs: 5000, watchMs: 10000 }\nfailover: { automation: automatic }\n");
-    service = await startService({ state: join(folder, "lab"), args: ["--lab", name, "--config", config] });
+    service = await startService({ state: join(folder, "lab"), args: ["--inventory", inventory, "--config", config] });
     simulated = await startService({ state: join(folder, "simulated"), args: ["--simulated"] });
     const targets = await Promise.all([service, simulated].map(targetOf));
     prometheus = await startPrometheus(join(folder, "prometheus"), targets);
