@@ -29,8 +29,12 @@ const currentTaskSchema = record("CurrentTask", {
 });
 export interface CurrentTask extends RecordOf<typeof currentTaskSchema> {}
 
-const actionsOf = <const Action extends string>(actions: readonly [Action, ...Action[]]) =>
-  z.record(z.enum(actions), refusalSchema.nullable()).describe("Why each action is not allowed. null: it is allowed.");
+/** An object instead of a record with fixed keys, so that clients accept the actions of later versions. */
+function actionsOf<const Action extends string>(actions: readonly Action[]) {
+  const refusal = refusalSchema.nullable();
+  const shape = Object.fromEntries(actions.map((action) => [action, refusal])) as Record<Action, typeof refusal>;
+  return z.object(shape).describe("Why each action is not allowed. null: it is allowed.");
+}
 
 export const vmActivitySchema = record("VmActivity", {
   host: hostNameText.describe("Host on which the VM runs, or has its definition. A migrating VM has only one."),

@@ -328,7 +328,7 @@ it("libvirt-guests counts like autostart: in the verdict, and after a shutdown t
     expect(await verdictOf(played)).toMatch(/^good/);
     cluster.host("h1").resumesGuests = true;
     await wait(played, 70);
-    expect(await verdictOf(played)).toMatch(/^bad: web1 would not restart .*libvirt-guests on h1/);
+    expect(await verdictOf(played)).toMatch(/^bad: web1 would not restart, because .*libvirt-guests on h1/);
     await restartController(async () => {
       cluster.outsider.shutDownHost("h1", { guests: "save" });
       await wait(played, 30);
