@@ -64,6 +64,8 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
     "without peerUri its VM stays and is named with the fix, and the other VM is migrated",
     async () => {
       for (const host of ["h1", "h2"]) await add(host);
+      // The hosts have no shell, so QEMU encrypts with their certificates.
+      expect(await trunkline("setting", "set", "migration.tls", "required")).toMatchObject({ exitCode: 0 });
       expect(await evacuate("h1")).toMatchObject({
         state: "stuck",
         vms: [

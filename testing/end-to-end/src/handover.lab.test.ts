@@ -69,7 +69,7 @@ function withoutShells(): readonly string[] {
     file,
     JSON.stringify({ ...inventory, hosts: inventory.hosts.map(({ shell: _shell, ...host }) => host) }),
   );
-  return ["--inventory", file];
+  return ["--inventory", file, "--tls", "off"];
 }
 
 /** Starts a slow migration, and waits until its frame handover is set up. */

@@ -1,4 +1,4 @@
-import { commandLine, countText, defined, encryptionText } from "@trunkline/model";
+import { commandLine, countText, defined } from "@trunkline/model";
 import type {
   HostName,
   CheckResult,
@@ -127,7 +127,14 @@ function encryptionEvidence({ encryption, state }: MoveRun, request: MoveRequest
   const { by, why } = encryption;
   const hasDisks = request.plan?.disks !== undefined;
   const sent = request.guest === "off" ? "the disks were" : hasDisks ? "memory and disks were" : "the memory was";
-  if (by !== "none") return [{ ...known, severity: "pass", message: `${sent} ${encryptionText[by]}, with TLS` }];
+  if (by !== "none")
+    return [
+      {
+        ...known,
+        severity: "pass",
+        message: `${sent} encrypted with TLS, by ${by === "relay" ? "the relay" : "QEMU"}`,
+      },
+    ];
   const fix = "give both hosts a shell with python3 (trunkline help security, Encrypt migrations)";
   return why === undefined ? [] : [{ ...known, severity: "warn", message: `${sent} not encrypted: ${why}`, fix }];
 }
