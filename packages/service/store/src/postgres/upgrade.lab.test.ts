@@ -124,7 +124,11 @@ it("a database of a release without disk moves gets their tables, and keeps its 
   const added = migrations
     .slice(20)
     .flatMap((statements) => statements.flatMap((statement) => /^create table (\w+)/.exec(statement)?.[1] ?? []));
-  await change(address, `drop table ${added.join(", ")}`, "update trunkline set version = 20");
+  const columns = migrations
+    .slice(20)
+    .flat()
+    .flatMap((statement) => /^alter table \w+ add column \w+/.exec(statement)?.[0].replace(" add ", " drop ") ?? []);
+  await change(address, ...columns, `drop table ${added.join(", ")}`, "update trunkline set version = 20");
   const store = await open(address);
   expect((await store.journal.unfinished()).map(({ request }) => request.id)).toEqual(["a"]);
   for (const id of ["b", "c"]) await store.disks.putMove(diskMoveOf(id));
