@@ -20,6 +20,8 @@ const limits = {
   answerTimes: 20,
   /** A time that is long enough in any case, just below that between the regular readings. */
   longestMs: 14_000,
+  /** The counters bridge readings that have failed. After this time, their average says too little. */
+  gapMs: 300_000,
 } as const;
 
 export interface DeviceLoads {
@@ -91,7 +93,6 @@ export class PortMeter {
       this.#counted.set(device, now);
       return before && { device, at: now.at, since: before.at, loads: loadsBetween(before, now) };
     } catch {
-      this.#sampled.delete(device);
       return undefined;
     }
   }
@@ -104,7 +105,7 @@ export class PortMeter {
     const exactMs = Math.min(limits.longestMs, limits.answerTimes * Math.max(answerMs, before?.answerMs ?? 0));
     if (before !== undefined && now.atMs - before.atMs < Math.max(limits.shortestMs, exactMs)) return now;
     this.#sampled.set(device, { ...now, answerMs });
-    if (before !== undefined)
+    if (before !== undefined && now.atMs - before.atMs <= limits.gapMs)
       this.#onLoads({ device, isLive: true, at: now.at, since: before.at, loads: loadsBetween(before, now) });
     return now;
   }
