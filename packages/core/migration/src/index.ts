@@ -92,7 +92,7 @@ export * from "./predict/switch-over-hold.ts";
 export type { PossibleRun, RunTraces } from "./settle/run-on-target.ts";
 export * from "./settle/settle.ts";
 export type { VlanProof } from "./checks/network/nic-facts.ts";
-export { isRateInflated, isRelayEnding, remeasureMs } from "./predict/relayed-copy.ts";
+export { isRateInflated, isRelayEnding, linkLimitMs, remeasureMs } from "./predict/relayed-copy.ts";
 export * from "./checks/network/regular-tests.ts";
 export { isRouted } from "./checks/network/vlan-verdict.ts";
 export * from "./matrix/host-groups.ts";

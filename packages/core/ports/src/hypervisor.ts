@@ -344,6 +344,8 @@ export interface TransferBounds {
   readonly maxDowntimeMs?: number;
   /** From now on, QEMU passes memory to a relay only as fast as the link could carry it uncompressed. */
   readonly isEnding?: boolean;
+  /** From now on, only the rate limit applies to QEMU, and no longer the rate that the link has had. */
+  readonly forgetsLink?: boolean;
 }
 
 export interface TransferOptions

@@ -23,6 +23,12 @@ export const isRelayEnding = ({ round, memoryRemainingBytes, rateBps = 0 }: Copy
 /** Time after which QEMU's measured rate reflects a new limit. */
 export const remeasureMs = shareMs;
 
+/**
+ * Time after which QEMU is no longer limited to the rate of the link, which may have been measured in a bad moment. It
+ * then sends only pages that the guest rewrites, and these compress like those of the last pass.
+ */
+export const linkLimitMs = 2_000;
+
 /** The sender's queue for the link, and the frame that it works on (`QUEUE_S` of relay.py). */
 const queueMs = 15;
 /** Linux's default for the send buffer of QEMU's socket. */

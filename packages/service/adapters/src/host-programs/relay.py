@@ -243,7 +243,7 @@ class Carrier:
         self.effort = Effort() if end.settings.get("compresses") else None
         self.compressor, self.decompressor = (ctypes.c_void_p(new()) for new in (zstd.ZSTD_createCCtx, zstd.ZSTD_createDCtx))
         self.read, self.packed, self.unpacked = Buffer(MOST_FRAME_BYTES), Buffer(MOST_FRAME_BYTES), Buffer(MOST_FRAME_BYTES)
-        self.level, self.section = 0, Section()
+        self.level, self.link_bps, self.section = 0, 0.0, Section()
         self.unwritten = memoryview(b"")
         self.is_reading = self.is_writing = True
         self.is_broken = self.has_reset = self.has_result = False
@@ -344,7 +344,8 @@ class Carrier:
         if passed_s >= SECTION_S:
             if section.link_wait_s > 0.1 * passed_s:
                 bps = section.wire_bytes * 8 / passed_s
-                shared.link_bps[number] = 0.8 * (shared.link_bps[number] or bps) + 0.2 * bps
+                self.link_bps = 0.8 * (self.link_bps or bps) + 0.2 * bps
+                shared.link_bps[number] = max(shared.link_bps[number], self.link_bps)
             if self.effort:
                 self.effort.observe(section, passed_s)
             self.size_buffers(section.wire_bytes / passed_s)

@@ -28,6 +28,7 @@ import { noShell } from "@trunkline/ports";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
 import { loopback, uriOf } from "../relay/qemu-places.ts";
 import type { Places } from "../relay/qemu-places.ts";
+import { unreachedBps } from "../relay/relay.ts";
 import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import type { GuardedStream, SwitchOverGuard } from "../switch-over/switch-over-guard.ts";
@@ -717,9 +718,6 @@ function withTlsAdvice(error: unknown): unknown {
 
 /** IPv6 addresses need brackets (RFC 3986, 3.2.2). */
 const migrationUriOf = (address: string): string => `tcp://${isIPv6(address) ? `[${address}]` : address}`;
-
-/** A relay that compresses keeps the rate limit. QEMU gets this one, in place of a limit stored with the VM. */
-const unreachedBps = 1e13;
 
 function portIn(text: string, pattern: RegExp): number {
   const port = pattern.exec(text)?.[1];

@@ -13,7 +13,7 @@ import { oneTimeKeys } from "./one-time-keys.ts";
 import type { EndKeys } from "./one-time-keys.ts";
 import { atSockets, canUseSockets, uriOf } from "./qemu-places.ts";
 import type { Places } from "./qemu-places.ts";
-import { Relay } from "./relay.ts";
+import { Relay, unreachedBps } from "./relay.ts";
 import type { RelayAnswer, RelayEvent } from "./relay.ts";
 
 const { signal } = new AbortController();
@@ -155,6 +155,14 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
     for (const bounds of [{ maxRateBps: 80e6 }, { maxRateBps: 60e6 }, { isEnding: true }, { maxRateBps: 40e6 }])
       await relay.tune(bounds, async (bps) => void limits.push(bps), signal);
     expect(limits).toEqual([60e6, 40e6]);
+  });
+
+  test("limits QEMU to the rate of the link only until it is told to forget that rate", async () => {
+    const { relay } = await relayed({ linkBps: 2e6 });
+    const limits: number[] = [];
+    for (const bounds of [{ isEnding: true }, { forgetsLink: true }, { maxRateBps: 40e6 }])
+      await relay.tune(bounds, async (bps) => void limits.push(bps), signal);
+    expect(limits).toEqual([2e6, unreachedBps, 40e6]);
   });
 
   test.for([

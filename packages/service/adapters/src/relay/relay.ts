@@ -30,7 +30,7 @@ import type { HostFiles, Places } from "./qemu-places.ts";
 interface Counters {
   /** Bytes on the wire. */
   readonly sentBytes: Readonly<Record<keyof Places, number>>;
-  /** Rate of the memory while the link was its bottleneck. 0: this has not happened. */
+  /** Highest rate of the memory while the link was its bottleneck. 0: this has not happened. */
   readonly linkBps: number;
 }
 
@@ -64,6 +64,9 @@ const limits = {
   recordsPerKey: 2 ** 23,
 } as const;
 
+/** A rate limit for QEMU that is none. It replaces a limit that is stored with the VM. */
+export const unreachedBps = 1e13;
+
 export class Relay {
   /** The first failure of an end or of the network. */
   failure: TrunklineError | undefined;
@@ -78,6 +81,7 @@ export class Relay {
   #maxRateBps: number | undefined;
   #isEnding: boolean;
   #outlives: boolean;
+  #hasForgottenLink = false;
   #closing: Promise<unknown> | undefined;
   #counters: Counters = { sentBytes: { memory: 0, disks: 0 }, linkBps: 0 };
   #receiving: Pick<RelayAnswer, "address" | "port" | "ports"> | undefined;
@@ -177,13 +181,14 @@ export class Relay {
    * the limit of the memory, and lifts it while the guest is paused.
    */
   async tune(
-    { maxRateBps, isEnding = false }: TransferBounds,
+    { maxRateBps, isEnding = false, forgetsLink = false }: TransferBounds,
     limitQemu: (bps: number) => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    if (maxRateBps === undefined && !isEnding) return;
+    if (maxRateBps === undefined && !isEnding && !forgetsLink) return;
+    this.#hasForgottenLink ||= forgetsLink;
     this.#maxRateBps = maxRateBps ?? this.#maxRateBps;
-    if ((isEnding || this.#isEnding) && this.#wireBps !== Infinity) await limitQemu(this.#wireBps);
+    if (isEnding || this.#isEnding) await limitQemu(Math.min(this.#maxRateBps ?? unreachedBps, this.#linkBps));
     this.#isEnding ||= isEnding;
     await this.#sender.ask({ settings: this.#rates }, signal);
   }
@@ -232,8 +237,8 @@ export class Relay {
     this.#counters = await this.#sender.ask({}, signal);
   }
 
-  get #wireBps(): number {
-    return Math.min(this.#maxRateBps ?? Infinity, this.#counters.linkBps || (this.#options.linkBps ?? Infinity));
+  get #linkBps(): number {
+    return this.#hasForgottenLink ? Infinity : this.#counters.linkBps || (this.#options.linkBps ?? Infinity);
   }
 
   get #settings(): object {

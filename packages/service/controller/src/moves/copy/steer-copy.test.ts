@@ -21,17 +21,17 @@ function progressAt(elapsedMs: number): TransferProgress {
 }
 
 /** @returns what was done, and when. */
-async function steer(hasHandover: boolean, transport?: "relay"): Promise<readonly string[]> {
+async function steer(hasHandover: boolean, transport?: "relay", untilMs = 5_245): Promise<readonly string[]> {
   const scripted = scriptedWorld();
   const abortController = new AbortController();
   const done: string[] = [];
   let nowMs = 0;
   const note = (what: string): void => void done.push(`${nowMs} ms: ${what}`);
-  const tune = async (_: unknown, { maxDowntimeMs, isEnding }: TransferBounds): Promise<void> =>
-    note(isEnding === true ? "rate of the link" : `limit ${maxDowntimeMs}`);
+  const tune = async (_: unknown, { maxDowntimeMs, isEnding, forgetsLink }: TransferBounds): Promise<void> =>
+    note(isEnding === true ? "rate of the link" : forgetsLink === true ? "any rate" : `limit ${maxDowntimeMs}`);
   const sleep = async (ms: number): Promise<void> => {
     nowMs += ms;
-    if (nowMs > 5_245) abortController.abort();
+    if (nowMs > untilMs) abortController.abort();
   };
   const world: World = {
     ...scripted.world,
@@ -83,6 +83,11 @@ describe("a copy whose dirty memory fits into the allowed downtime after 5,267 m
       "5100 ms: the end is near",
       "5100 ms: limit 50",
     ]);
+  });
+
+  it("gets its full rate back if it does not end at the rate of the link", async () => {
+    const rates = (await steer(false, "relay", 9_000)).filter((line) => line.includes("rate"));
+    expect(rates).toEqual(["5000 ms: rate of the link", "7100 ms: any rate"]);
   });
 
   it("is not held without a hand-over, and warns at the last poll before its end", async () => {

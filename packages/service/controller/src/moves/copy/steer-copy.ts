@@ -10,6 +10,7 @@ import {
   holdLeftMs,
   isRateInflated,
   isRelayEnding,
+  linkLimitMs,
   remeasureMs,
   usualDowntimeMs,
 } from "@trunkline/migration";
@@ -17,6 +18,7 @@ import type { CopyCurve, CopyTracer } from "@trunkline/migration";
 import type { MoveRequest } from "@trunkline/model";
 import type { Clock, FrameHandover, Hypervisor, TransferProgress, World } from "@trunkline/ports";
 import { unlessAborted } from "@trunkline/ports";
+import { tryRead } from "../../concurrency/try-read.ts";
 import type { MoveObserver } from "../../state/move-observer.ts";
 import { sentBytes } from "./sent-bytes.ts";
 import { moveLimits } from "../limits.ts";
@@ -113,6 +115,8 @@ class Steering {
   #isHeld: boolean;
   /** True while the relay may compress, and QEMU has no limit of its own. */
   #isBehindRelay: boolean;
+  /** When QEMU's limit to the rate of the link ends. */
+  #linkLimitEndMs = Infinity;
   #pauseMs: number = limits.progressMs;
   #round = { number: 0, beganMs: 0 };
   readonly #nearEnd: () => void;
@@ -137,6 +141,7 @@ class Steering {
     const { elapsedMs, round, memoryRemainingBytes } = progress;
     const isTime = this.#askForPostCopy !== undefined && round > 1;
     if (this.#mustTakeOverLimit(progress) && !isTime) return await this.#holdForRelay(progress, signal);
+    if (elapsedMs >= this.#linkLimitEndMs) await this.#forgetLink(signal);
     this.#ladder?.observe(elapsedMs, round, memoryRemainingBytes);
     if (round !== this.#round.number) this.#round = { number: round, beganMs: elapsedMs };
     const leftMs = holdLeftMs(progress, elapsedMs - this.#round.beganMs, this.#limitMs ?? usualDowntimeMs());
@@ -168,10 +173,16 @@ class Steering {
       await this.#source.tune(this.#request.vm, { isEnding: true }, signal);
       await this.#clock.sleep(remeasureMs, signal);
       this.#isBehindRelay = false;
+      this.#linkLimitEndMs = progress.elapsedMs + linkLimitMs;
       this.#pauseMs = 0;
     } catch {
       // Ignore the error: either the copy is over, or the next poll tries again.
     }
+  }
+
+  async #forgetLink(signal: AbortSignal): Promise<void> {
+    if ((await tryRead(this.#source.tune(this.#request.vm, { forgetsLink: true }, signal))).known)
+      this.#linkLimitEndMs = Infinity;
   }
 
   /** Time until the next poll. It is shorter than usual if the last poll expects the end of the hold. */
