@@ -82,8 +82,8 @@ export interface OperatingSystem {
   armProcessor(signal: AbortSignal): Promise<Known<string>>;
   /** Opens the libvirt of another host as root, as this host's daemon would. Unknown without root or virsh. */
   openLibvirt(uri: string, signal: AbortSignal): Promise<Known<PeerLogin>>;
-  /** Tests whether the host can run an end of the relay. */
-  canRelay(signal: AbortSignal): Promise<Known<true>>;
+  /** Returns why the host cannot run an end of the relay. null: it can. */
+  relayLack(signal: AbortSignal): Promise<Known<string | null>>;
   /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */
   cockpitPort(signal: AbortSignal): Promise<Known<number | null>>;
   /** Discovers a new host. Never rejects. */

@@ -2,7 +2,7 @@
  * Runs one of the Python programs of this folder on a host without installing it. Its source and all messages
  * are sent over standard input and output, which other users cannot read. runtime.py is the other end.
  */
-import { known, unknown } from "@trunkline/migration";
+import { known } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import { sharedLimits, unlessAborted } from "@trunkline/ports";
@@ -33,13 +33,17 @@ export interface ProgramOptions<Event> extends Program {
   readonly onEvent?: (event: Event) => void;
 }
 
-/** Starts the program, and lets it answer one empty request. */
-export const canRun = async (name: Program["name"], shell: HostShell, signal: AbortSignal): Promise<Known<true>> =>
-  await unknownOnError<true>(async () => {
+/** Starts the program, and lets it answer one empty request. @returns why it cannot run, or null. */
+export const lackOf = async (
+  name: Program["name"],
+  shell: HostShell,
+  signal: AbortSignal,
+): Promise<Known<string | null>> =>
+  await unknownOnError(async () => {
     const input = sourceLine({ name }) + runLine(1, []) + runLine(1, {});
     const options = { input, timeoutMs: sharedLimits.shellMs, signal };
     const { stdout, stderr } = await shell.run(launcherCommand({ name }), options);
-    return stdout.includes('{"answer"') ? known(true) : unknown(lastLine(stderr) || "python3 gave no answer");
+    return known(stdout.includes('{"answer"') ? null : lastLine(stderr) || "python3 gave no answer");
   });
 
 export class HostProgram<Answer, Event = never> {

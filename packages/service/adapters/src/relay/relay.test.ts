@@ -7,7 +7,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import type { TransferOptions, TransferProgress } from "@trunkline/ports";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { HostProgram, canRun } from "../host-programs/host-program.ts";
+import { HostProgram, lackOf } from "../host-programs/host-program.ts";
 import { commandShell } from "../system/command-shell.ts";
 import { oneTimeKeys } from "./one-time-keys.ts";
 import type { EndKeys } from "./one-time-keys.ts";
@@ -269,11 +269,11 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
   test("says why a host cannot run it", async () => {
     const withoutPython = commandShell("h1", ["sh", "-c", "echo 'python3: not found' >&2; exit 127"]);
     expect([
-      await canRun("relay", commandShell("h1", []), signal),
-      await canRun("relay", withoutPython, signal),
+      await lackOf("relay", commandShell("h1", []), signal),
+      await lackOf("relay", withoutPython, signal),
     ]).toEqual([
-      { known: true, value: true },
-      { known: false, why: "python3: not found" },
+      { known: true, value: null },
+      { known: true, value: "python3: not found" },
     ]);
   });
 });

@@ -57,7 +57,7 @@ export class Knowledge {
   /** The rate between two hosts at the last check of a migration, by source and target. */
   readonly pathRates = new RecentMap<number | undefined>();
   /** The last test whether a host can run the relay, unless it has failed. It may still run. */
-  readonly relayTests = new Map<HostName, { readonly atMs: number; readonly answer: Promise<Known<true>> }>();
+  readonly relayTests = new Map<HostName, { readonly atMs: number; readonly answer: Promise<Known<string | null>> }>();
   /** The results of each host's last regular checks that did not pass. */
   readonly hostChecks = new Map<HostName, HostChecks>();
   /** The copies of each VM at the last regular test. Undefined: this process has not tested yet. */

@@ -45,10 +45,8 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
         peer === undefined ? { kind: "refused", why: "no route to host" } : { kind: "opened", hostUuid: peer.uuid },
       );
     }),
-  canRelay: async (signal) =>
-    await line.ask<true>(signal, ({ spec }) =>
-      spec.lacksRelay === true ? unknown("python3 is missing") : known(true),
-    ),
+  relayLack: async (signal) =>
+    await line.ask(signal, ({ spec }) => known(spec.lacksRelay === true ? "python3 is missing" : null)),
   cockpitPort: async (signal) => await line.ask(signal, () => known(null)),
   profile: async (signal) => {
     const host = await line.ask(signal, known);

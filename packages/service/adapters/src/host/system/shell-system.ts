@@ -3,7 +3,7 @@ import type { Known, PeerLogin } from "@trunkline/migration";
 import type { Version } from "@trunkline/model";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
-import { canRun } from "../../host-programs/host-program.ts";
+import { lackOf } from "../../host-programs/host-program.ts";
 import {
   askShell,
   bootIdCommand,
@@ -40,7 +40,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
     await askShell(shell, ["cat", "/proc/cpuinfo"], signal, ({ stdout }) => armProcessorIn(stdout)),
   openLibvirt: async (uri, signal) =>
     await askShell(shell, scriptAsRoot("peer-uri", peerScript, uri), signal, peerLoginIn),
-  canRelay: async (signal) => await canRun("relay", shell, signal),
+  relayLack: async (signal) => await lackOf("relay", shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
 });

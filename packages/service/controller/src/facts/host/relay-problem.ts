@@ -1,5 +1,5 @@
 /** Finds out whether hosts can run the relay, which encrypts and compresses migrations. */
-import { unknown } from "@trunkline/migration";
+import { known } from "@trunkline/migration";
 import type { EncryptionQuestion } from "@trunkline/migration";
 import type { EncryptionPolicy, HostName } from "@trunkline/model";
 import { noShell, unlessAborted } from "@trunkline/ports";
@@ -33,11 +33,12 @@ async function relayProblemOf(world: InformedWorld, host: HostName, signal: Abor
   let test = relayTests.get(host);
   if (test === undefined || atMs - test.atMs >= freshMs) {
     // Several checks may wait for the test, so none of them may abort it. It has its own time limit.
-    const answer = world.system(host)?.canRelay(new AbortController().signal) ?? Promise.resolve(unknown(noShell));
+    const answer = world.system(host)?.relayLack(new AbortController().signal) ?? Promise.resolve(known(noShell));
     relayTests.set(host, (test = { atMs, answer }));
   }
   const answer = await unlessAborted(test.answer, signal);
-  if (answer.known) return undefined;
+  if (answer.known && answer.value === null) return undefined;
   relayTests.delete(host);
-  return `${host} cannot run the relay: ${answer.why}`;
+  // A busy host may answer late. Its migration tries the relay, and fails before the copy if that does not start.
+  return answer.known ? `${host} cannot run the relay: ${answer.value}` : undefined;
 }
