@@ -108,9 +108,10 @@ it.for<[string, string, readonly string[]]>([
   const vm = await started(vmName, hasDisk);
   const sum = async (host: string) => hasDisk && (await runOn(lab, host, "md5sum", vm.image));
   const before = await sum(source);
-  const [{ outcome, failure, measured }, frames] = await captured(
+  const [{ outcome, failure, measured, checks }, frames] = await captured(
     async () => await reportOf(migrating(vm, ...options)),
   );
+  expect(checks.filter(({ severity }) => severity === "block")).toEqual([]);
   expect([outcome, failure, measured?.encryption]).toEqual(["completed", null, "relay"]);
   expect([frames.length > 16 * MiB, frames.includes(secretText)]).toEqual([true, false]);
   expect([await vm.isIntactOn(target), await sum(target)]).toEqual([true, before]);
@@ -174,7 +175,7 @@ it("a migration between peers completes after its command is killed", async () =
 
 it("a post-copy continues through a new relay after the old one is killed", async () => {
   const vm = await started("web");
-  const command = migrating(vm, "--allow-postcopy", "--mode", "precopy", "--deadline", "30", "--rate", "5M");
+  const command = migrating(vm, "--allow-postcopy", "--mode", "precopy", "--deadline", "15", "--rate", "8M");
   const reason = async () => (await tryOn(lab, target, "virsh", "domstate", "--reason", vm.name)).stdout;
   let early: string | undefined;
   void command.ended.then(({ stdout }) => (early = stdout));
