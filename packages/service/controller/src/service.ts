@@ -408,6 +408,7 @@ export class Service implements ControlPlane {
       log,
       intents,
       snapshot: ownHosts,
+      refreshHosts,
       moves: queue,
       config: options.power ?? manualPower,
       maintenance,

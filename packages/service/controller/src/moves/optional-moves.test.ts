@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { never, phasesOf, web1 } from "../failover/failover.fixture.ts";
 
@@ -24,7 +24,8 @@ test.each([
         expect((await service.hosts.previewEvacuation(h1, never)).waves.flat()).toHaveLength(1);
         await service.rules.add({ name: "away", kind: "off", level: "should", vms: ["web1"], hosts: [h1] }, "ann");
         expect((await service.balance.plan({ threshold: 3, maxMoves: 10 }, never)).moves).toHaveLength(optional);
-        await service.hosts.changePower(h1, "standby", "ann");
+        const standby = await service.hosts.changePower(h1, "standby", "ann").then(() => "begins", messageOf);
+        expect(standby).toMatch(optional === 0 ? /must stay on: web1 cannot leave.*do not take this risk/ : /^begins$/);
         await clock.sleep(120_000, never);
         expect(cluster.runningOn("web1").filter((host) => host !== h1)).toHaveLength(optional);
       },

@@ -55,6 +55,7 @@ export interface PowerLoopOptions {
   readonly store: Store;
   readonly intents: CurrentIntents;
   readonly snapshot: () => Snapshot;
+  readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly moves: MoveQueue;
   readonly maintenance: MaintenanceController;
   readonly networksAt: ReadinessLoop["networksAt"];

@@ -44,6 +44,7 @@ const limits = {
 export interface StandbyControllerOptions {
   readonly world: InformedWorld;
   readonly snapshot: () => Snapshot;
+  readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly networksAt: ReadinessLoop["networksAt"];
   readonly intents: CurrentIntents;
   readonly moves: MoveQueue;
@@ -259,6 +260,8 @@ export class StandbyController {
       return { next: { ...before, networks, stoppedVms }, act: () => "again" };
     }
     const { standby, action } = await this.#nextStep(before, signal);
+    // Otherwise the host would count as unreachable until its next survey, and requests that wait for it would fail.
+    if (phase === "checking" && standby.phase === "awake") await this.#options.refreshHosts([host]);
     const act = async (): Promise<AfterStep> => {
       if (action !== null) await this.#carryOut(standby, action, signal);
       if (action === null && standby === before && standby.phase === "asleep") return "rest";

@@ -3,7 +3,11 @@ import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { readQemuConfig, shellSystem } from "./shell-system.ts";
 
 it("comments in qemu.conf are ignored", () => {
-  expect(readQemuConfig('#shared_filesystems = [\n#  "/path"\n#]\n')).toEqual({ sharedFolders: [], runsAsRoot: false });
+  expect(readQemuConfig('#shared_filesystems = [\n#  "/path"\n#]\n')).toEqual({
+    sharedFolders: [],
+    runsAsRoot: false,
+    forcesTls: false,
+  });
 });
 
 const failed = (stderr: string): ShellResult => ({ status: 1, stdout: "", stderr });
