@@ -100,6 +100,7 @@ it.for<[string, string, readonly string[]]>([
   ["peers", "web", ["--p2p"]],
   ["peers with copied disks", "web", ["--p2p", "--copy-storage", "full"]],
   ["parallel connections", "web", ["--connections", "4"]],
+  ["copied disks beside parallel connections", "web", ["--copy-storage", "full", "--connections", "8"]],
   ["copied disks on loopback", longName, ["--copy-storage", "full", "--connections", "2"]],
   ["peers on loopback", longName, ["--p2p", "--copy-storage", "full"]],
   ["a name with special characters", "w #1 ä%", []],
