@@ -1,6 +1,16 @@
 /** Reads long-tests.list and failed-seeds.list, whose first lines describe their formats, and finds parts by name. */
 
-const stepKinds = ["file", "generated", "replay", "properties", "simulate", "seeds", "bench", "package", "debian"] as const;
+const stepKinds = [
+  "file",
+  "generated",
+  "replay",
+  "properties",
+  "simulate",
+  "seeds",
+  "bench",
+  "package",
+  "debian",
+] as const;
 
 export interface Step {
   readonly kind: (typeof stepKinds)[number];

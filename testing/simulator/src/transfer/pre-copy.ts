@@ -37,7 +37,7 @@ export class PreCopy {
   readonly #wire: Wire;
   readonly #options: PreCopyOptions;
   readonly #cpuThrottle: CpuThrottle;
-  #bounds: Required<Omit<TransferBounds, "isEnding">>;
+  #bounds: Required<Pick<TransferBounds, "maxRateBps" | "maxDowntimeMs">>;
   readonly #listener: PreCopyListener;
   readonly #startedMs: number;
   #stream: Stream | undefined;
