@@ -126,7 +126,9 @@ class Channel:
         return len(self.unsent) > 0
 
     def send(self) -> None:
-        self.unsent = self.unsent[self.peer.send(self.unsent) :]
+        # A socket that was ready can refuse data while the kernel is short of memory.
+        with contextlib.suppress(BlockingIOError):
+            self.unsent = self.unsent[self.peer.send(self.unsent) :]
 
     def receive(self) -> None:
         size = self.peer.recv_into(self.wire)
@@ -294,6 +296,8 @@ class Carrier:
                     self.unwritten = self.unwritten[qemu.send(self.unwritten) :]
                 if qemu in readable and channel.may_put():
                     self.put(qemu.recv_into(self.read.view[HEADER.size :], self.chunk_bytes))
+            except BlockingIOError:
+                pass
             except ConnectionError:
                 self.is_broken, self.unwritten = True, memoryview(b"")
 
