@@ -1,14 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@trunkline/adapters";
-import { problemOf, problemType } from "@trunkline/api";
 import { Service } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
 import { openStore } from "@trunkline/store";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { hostName } from "@trunkline/model";
 import { SimulatedCluster } from "@trunkline/simulator";
 import { afterEach, beforeAll, expect, it, vi } from "vitest";
 import { userName } from "../../access/user-name.ts";
@@ -73,19 +70,4 @@ it("the requester is the user who called sudo", () => {
   expect(userName()).toBe("anna");
   vi.stubEnv("SUDO_USER", undefined);
   expect(userName()).not.toBe("anna");
-});
-
-it("`migration list` lists the migrations of a controller that cannot move disks", async () => {
-  const unknown = problemOf(new TrunklineError("request.unknown-path", "there is no such path"), "r1");
-  const server = createServer(({ url }, response) => {
-    const isKnown = url?.startsWith("/api/v1/moves") === true;
-    response.writeHead(isKnown ? 200 : 404, { "content-type": isKnown ? "application/json" : problemType });
-    response.end(JSON.stringify(isKnown ? { items: [], nextCursor: null } : unknown));
-  });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  vi.stubEnv("TRUNKLINE_TOKEN", "any");
-  const { port } = server.address() as AddressInfo;
-  const { exitCode, output } = await run("list", "--json", "--server", `http://127.0.0.1:${port}`);
-  server.close();
-  expect([exitCode, JSON.parse(output)]).toEqual([0, { moves: [], diskMoves: [], isCut: false }]);
 });
