@@ -100,7 +100,6 @@ export class MoveQueue {
   readonly #abortController = new AbortController();
   readonly #underWay = new Set<Promise<void>>();
   readonly #withdrawals = new Set<Promise<void>>();
-  readonly #entering = new Set<MoveRequest>();
   #admits = false;
   #paths: { readonly network: Network; readonly find: PathFinder } | undefined;
   #timer: AbortController | undefined;
@@ -159,12 +158,12 @@ export class MoveQueue {
         "queue.full",
         `the queue is full: ${this.unfinished.waiting.size} migrations are waiting`,
       );
-    this.#entering.add(request);
+    this.unfinished.entering.add(request);
     try {
       await store.journal.addMove(request, initialState(request.driver));
       this.unfinished.enqueue({ request, createdAt: world.clock.timestamp() });
     } finally {
-      this.#entering.delete(request);
+      this.unfinished.entering.delete(request);
     }
     this.pump();
   }
@@ -192,7 +191,7 @@ export class MoveQueue {
    */
   #refuseOtherTarget({ vm, vmName, target, choice }: MoveRequest): void {
     // Waiting automatic moves do not prevent users from moving the VM.
-    const waiting = [...this.#entering, ...[...this.unfinished.waiting.values()].map((move) => move.request)];
+    const waiting = [...this.unfinished.entering, ...[...this.unfinished.waiting.values()].map((move) => move.request)];
     const binding = [...this.unfinished.admitted(), ...waiting.filter(({ asked }) => asked.origin === "operator")];
     const other = binding.find((move) => move.vm === vm && (move.target !== target || choice !== undefined));
     if (other === undefined) return;

@@ -48,6 +48,8 @@ export interface InterruptedMove {
 type MoveJob = NonNullable<VmFacts["move"]>;
 
 export class UnfinishedMoves {
+  /** Accepted requests that are being written to the journal. */
+  readonly entering = new Set<MoveRequest>();
   readonly waiting = new Map<MoveId, WaitingMove>();
   readonly running = new Map<MoveId, RunningMove>();
   readonly interrupted = new Map<MoveId, InterruptedMove>();
@@ -120,6 +122,7 @@ export class UnfinishedMoves {
       add(request, { phase: "running", why: null, progress: copiedRatio(progress) });
     for (const { request, waitsFor } of this.waiting.values())
       add(request, { phase: "queued", why: waitsFor[0]?.message ?? null, progress: null });
+    for (const request of this.entering) add(request, { phase: "queued", why: null, progress: null });
     return jobs;
   }
 
