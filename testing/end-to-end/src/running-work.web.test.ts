@@ -1,5 +1,5 @@
 /** Holds each kind of task in each of its phases, and reads the pages of its VMs and hosts. */
-import { hostName } from "@trunkline/model";
+import { hostName, taskId } from "@trunkline/model";
 import type { MoveId, Refusal, TaskRecord } from "@trunkline/model";
 import { logIn, openPage, startBrowser, visit, savePicture } from "@trunkline/web/testing";
 import type { OpenPage } from "@trunkline/web/testing";
@@ -38,6 +38,12 @@ const expectButton = async (page: Page, name: string | RegExp, refusal: Refusal 
 
 const taskText = async (page: Page): Promise<string> =>
   (await page.getByRole("region", { name: "Current task" }).getByRole("link").allTextContents()).join();
+
+/** Returns the open tasks, and the ended migrations that stay on the pages until the hosts have been observed again. */
+async function shownTasks({ controller: { tasks, moves } }: VirtualService): Promise<readonly TaskRecord[]> {
+  const ended = [...moves.unfinished.running.values()].filter(({ ends }) => ends !== undefined);
+  return [...(await tasks.open(100)), ...(await tasks.stored(ended.map(({ request }) => taskId("move", request.id))))];
+}
 
 async function checkVm(service: VirtualService, page: Page, open: readonly TaskRecord[]): Promise<void> {
   const { client, cluster, controller } = service;
@@ -105,7 +111,7 @@ test.each(everyWork)("the pages are right in each phase of a $name", async (work
   await service.frozen(async () => {
     for await (const phase of phasesOf(service, work)) {
       phases.push(phase);
-      const open = await service.controller.tasks.open(100);
+      const open = await shownTasks(service);
       // A new visit drops the answers that the pages have cached in an earlier phase.
       await page.goto("/rules");
       await page.getByRole("heading", { level: 1 }).waitFor();
