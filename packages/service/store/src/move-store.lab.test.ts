@@ -36,7 +36,8 @@ it("copies all rows into a database and back, continues the numbering, and keeps
     await before.close();
 
     const copied = await moveStore({ to: "database", path, address, clock });
-    expect(copied.rows).toBe(2 + 2 + 3 + 3 + 1 + 1 + 1);
+    const rows = { move: 2, move_detail: 2, task: 2, transition: 3, event: 3, host: 1, load_subject: 1, load: 3 };
+    expect(copied.rows).toBe(Object.values(rows).reduce((sum, count) => sum + count));
     expect(existsSync(path)).toBe(false);
     expect(existsSync(copied.kept ?? "")).toBe(true);
     const shared = await openPostgres({ address, clock });
@@ -45,7 +46,7 @@ it("copies all rows into a database and back, continues the numbering, and keeps
     await expect(moveStore({ to: "file", path, address, clock })).rejects.toMatchObject({ code: "store.locked" });
     await shared.close();
 
-    expect(await moveStore({ to: "file", path, address, clock })).toEqual({ rows: copied.rows + 4, kept: null });
+    expect(await moveStore({ to: "file", path, address, clock })).toEqual({ rows: copied.rows + 5, kept: null });
     expect(readdirSync(dirname(path)).filter((name) => name.includes("moving"))).toEqual([]);
     const restored = await openStore({ path, clock });
     expect((await restored.journal.transitions(moveId("a"))).map(({ state }) => state.phase)).toEqual([
