@@ -80,8 +80,8 @@ export interface MigrationEndpoint extends Omit<MigrationInterface, "address"> {
   /** Default: the address in the best network that both hosts of a move share. */
   readonly address?: string;
   /**
-   * Interfaces in further migration networks. A move uses the one with the fewest moves among those that reach its
-   * target.
+   * Interfaces in other migration networks. A migration considers those that reach its target, and uses the one that
+   * carries the fewest migrations.
    */
   readonly also?: readonly MigrationInterface[];
   /** While moves leave the host, uplinks of known capacity send migration traffic after all other traffic. */

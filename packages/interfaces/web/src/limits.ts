@@ -59,7 +59,7 @@ export const limits = {
   /** Time for which the result of an action on many VMs stays visible. */
   bulkResultMs: 600_000,
   listedGroups: 20,
-  /** Time in which an equal request counts as the repetition of one whose answer was lost. */
+  /** If a request gets no answer, the same request within this time counts as a retry. */
   unansweredMs: 600_000,
   /** Evacuations that began within this time belong to one request. */
   sameRequestMs: 5_000,

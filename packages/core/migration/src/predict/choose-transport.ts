@@ -163,7 +163,7 @@ function spareConnections(idle: readonly IdleProcessors[]): number | string {
   return most;
 }
 
-/** What the processors can do. On a host without idle ones, a connection shares a processor with a guest. */
+/** Estimates how fast the hosts can compress and relay. A host without idle processors shares one with a guest. */
 function workOf(
   { input, idle }: TransportQuestion,
   { kind, isRelayed }: Route,

@@ -76,7 +76,7 @@ export interface OperatingSystem {
   migrationPorts(signal: AbortSignal): Promise<Known<PortRange>>;
   /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */
   userfaultfd(signal: AbortSignal): Promise<NonNullable<HostSettings["userfaultfd"]>>;
-  /** Returns the release of GnuTLS that a process has loaded. Without `pid`: the one that a new process would load. */
+  /** Returns the GnuTLS version of the process `pid`, or the installed version if `pid` is undefined. */
   gnuTls(pid: number | undefined, signal: AbortSignal): Promise<Known<Version>>;
   /** Returns a text that is equal for arm64 hosts with the same processor model, revision and features. */
   armProcessor(signal: AbortSignal): Promise<Known<string>>;

@@ -70,7 +70,7 @@ export interface EvacuationDiskMove {
 export interface OtherWork {
   /** Absent in plans without a controller. */
   readonly timeline?: Timeline;
-  /** Every unfinished disk move, and those that an entry names. */
+  /** All unfinished disk moves, and the finished ones that the evacuation refers to. */
   readonly diskMoves: readonly EvacuationDiskMove[];
   /** VMs that were shut down and moved, but cannot start, with the reason. */
   readonly failedStarts: ReadonlyMap<VmId, string>;

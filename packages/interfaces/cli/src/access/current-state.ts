@@ -14,7 +14,7 @@ export interface ListedVm extends VmObservation {
 export interface CurrentState {
   readonly snapshot: Snapshot;
   readonly hosts: readonly HostEntry[];
-  /** A migrating VM occurs only on the host where it runs. */
+  /** A migrating VM is listed once, with the host that runs it. */
   readonly vms: readonly ListedVm[];
 }
 

@@ -20,7 +20,7 @@ export interface ConfigImport extends ImportResult {
   readonly portHints: readonly PortHint[];
   readonly openTrunks: readonly OpenTrunk[];
   readonly files: readonly FileUse[];
-  /** The settings of each switch, including those that a fabric does not have. */
+  /** The parsed configuration of each switch. It has more settings than the fabric stores. */
   readonly configs: ReadonlyMap<string, SwitchConfig>;
   /** The sites come from SNMP locations, which may as well name two rooms. */
   readonly areSitesGuessed: boolean;

@@ -72,7 +72,7 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
       );
     if (vlans.kind === "unknown")
       notes.add(`${config.file}:${line}`, `the VLANs of ${owner.name}/${logical.name} are unknown: ${vlans.why}`);
-    // Access ports count only on a switch without any link, where one of them may be the uplink.
+    // If a switch has no known link, one of its access ports may be its uplink.
     const mayLeadOn =
       isTrunk ||
       (vlans.kind === "routed"
